@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { commitText, machineText } from './bench/process.ts';
 import { median } from './bench/runs.ts';
-import { replaceFigures } from './bench/tables.ts';
+import { megabytes, replaceFigures } from './bench/tables.ts';
 import { type Load, pairsOf, respClient, run } from './cluster-bench/load.ts';
 import type { Order, Setup } from './cluster-bench/member.ts';
 import { Nodes, SERVERS } from './cluster-bench/nodes.ts';
@@ -150,7 +150,7 @@ function table(rows: readonly Row[]): readonly string[] {
     `|---|${'---:|'.repeat(CLIENTS.length + 2)}`,
     ...rows.map(
       ({ name, keys, rates, peak }) =>
-        `| ${name} | ${whole(keys)} | ${CLIENTS.map((_, n) => cell(rates[n], n)).join(' | ')} | ${whole(peak / 2 ** 20)} MB |`,
+        `| ${name} | ${whole(keys)} | ${CLIENTS.map((_, n) => cell(rates[n], n)).join(' | ')} | ${megabytes(peak)} MB |`,
     ),
   ];
 }

@@ -41,6 +41,11 @@ function list(text: string): readonly string[] {
   return text === '' ? [] : text.split(',').map((word) => word.trim());
 }
 
+function positive(option: string, text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new Error(`${option} must be a positive number, not ${text}`);
+  return Number(text);
+}
+
 async function main(scratch: string): Promise<void> {
   const { values } = parseArgs({
     options: {
@@ -56,18 +61,19 @@ async function main(scratch: string): Promise<void> {
       json: { type: 'string' },
       adapters: { type: 'boolean', default: false },
       'conform-beside': { type: 'string' },
+      every: { type: 'string', default: '1' },
       'no-runs': { type: 'boolean', default: false },
       write: { type: 'boolean', default: false },
     },
   });
-  const rounds = Number(values.rounds);
-  if (!Number.isInteger(rounds) || rounds < 1) throw new Error(`--rounds must be a positive number, not ${values.rounds}`);
+  const rounds = positive('--rounds', values.rounds);
   if (values.adapters) {
     const text = await adapterFigures(resolve(values.bin), scratch, rounds, machine(` (${commitText()})`));
     return publish(text, values.write, 'bench -- --adapters');
   }
   if (values['conform-beside'] !== undefined) {
-    const plan = { root, clone: resolve(values['conform-beside']), scratch, rounds, only: list(values.models) };
+    const every = positive('--every', values.every);
+    const plan = { root, clone: resolve(values['conform-beside']), scratch, rounds, every, only: list(values.models) };
     return publish(await conformFigures(plan, machine()), values.write, 'bench -- --conform-beside');
   }
   const [examples, vanlightly] = [values.examples, values.vanlightly].map((folder) => folder && resolve(folder));

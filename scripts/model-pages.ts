@@ -1,4 +1,4 @@
-/** Writes spec/FOLDER/MODELS.md and the README's table of default models. test/docs/model-pages.test.ts checks that they are up to date. */
+/** Writes spec/FOLDER/MODELS.md and the README's table of default models. test/spec/features.slow.test.ts checks that they are up to date. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

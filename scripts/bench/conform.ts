@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { type AnyBinding, isDefault, titleOf } from '../../conformance/runner/index.ts';
 import { runProcess } from './process.ts';
 import { median } from './runs.ts';
+import { megabytes } from './tables.ts';
 
 const LIBRARY = 'dist/conformance/index.js';
 
@@ -87,7 +88,7 @@ function row(root: string, runs: readonly Run[], reference: readonly Run[]): str
     transitionsOf(runs[0]?.models ?? []),
     seconds(runs).toFixed(1),
     `${(seconds(reference) / seconds(runs)).toFixed(2)}x`,
-    Math.round(median(runs.map(({ rss }) => rss)) / 2 ** 20),
+    megabytes(median(runs.map(({ rss }) => rss))),
   ];
   return `| ${cells.join(' | ')} |`;
 }
@@ -100,22 +101,24 @@ interface Plan {
   readonly rounds: number;
   /** The models to run, or none for all that both builds have. */
   readonly only: readonly string[];
+  /** Runs only the first of every so many of these models. */
+  readonly every: number;
 }
 
 /** Runs the benchmark, and returns its conditions and table as Markdown. */
-export async function conformFigures({ root, clone, scratch, rounds, only }: Plan, conditions: readonly string[]): Promise<string> {
+export async function conformFigures({ root, clone, scratch, rounds, only, every }: Plan, conditions: readonly string[]): Promise<string> {
   const [theirs, ours] = [await defaultModels(clone), await defaultModels(root)];
   const common = ours.filter((name) => theirs.includes(name));
   const unknown = only.find((name) => !common.includes(name));
   if (unknown !== undefined) throw new Error(`${unknown} is not a default model of both builds`);
-  const names = only.length > 0 ? only : common;
+  const names = (only.length > 0 ? only : common).filter((_, i) => i % every === 0);
   const runs: Runs = { theirs: [], ours: [] };
   for (let round = 1; round <= rounds; round += 1) {
     runs.theirs.push(await conform(clone, scratch, names));
     runs.ours.push(await conform(root, scratch, names));
   }
   const notes = [
-    `The builds have ${theirs.length} and ${ours.length} default models. Each build checks the same ${names.length} names, with its own specifications and code.`,
+    `The builds have ${common.length} default models in common. Each build checks the same ${names.length}, with its own specifications and code.`,
     countsText(runs),
     `Figures are medians of ${rounds} interleaved ${rounds === 1 ? 'round' : 'rounds'}, with one worker and the default options.`,
   ];

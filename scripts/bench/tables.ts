@@ -158,6 +158,6 @@ function times(n: number | undefined, digits = 1): string {
   return n === undefined || Number.isNaN(n) ? '-' : n.toFixed(digits);
 }
 
-function megabytes(bytes: number | undefined): string {
+export function megabytes(bytes: number | undefined): string {
   return bytes === undefined ? '-' : whole(bytes / 1e6);
 }
