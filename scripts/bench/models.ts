@@ -85,7 +85,7 @@ function edit(path: string, edits: readonly Edit[]): void {
 /** The sizes at which the group `growth` stops a search. */
 const SIZES: readonly number[] = [150_000, 1_500_000];
 
-/** Edits a copy of the model's folder. */
+/** Edits a copy of the model's folder. An unchanged module is read in place, because its manifest may name libraries beside the folder. */
 function derivedTasks(
   { group, name, module, config = basename(module), edits, moduleEdits = [] }: Derived,
   clone: string,
@@ -93,7 +93,8 @@ function derivedTasks(
 ): readonly Task[] {
   const folder = join(scratch, group, name.replace(/\W+/g, '_'));
   cpSync(dirname(join(clone, module)), folder, { recursive: true });
-  const task = { group, name, spec: join(folder, `${basename(module)}.tla`), cfg: join(folder, `${config}.cfg`) };
+  const spec = `${moduleEdits.length === 0 ? join(clone, module) : join(folder, basename(module))}.tla`;
+  const task = { group, name, spec, cfg: join(folder, `${config}.cfg`) };
   edit(task.spec, moduleEdits);
   edit(task.cfg, edits);
   return group === 'growth'
