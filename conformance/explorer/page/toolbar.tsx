@@ -44,7 +44,7 @@ function Subject({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Elem
             open(protocol.mutants.find((mutant) => mutant.id === value)?.model ?? subject.model, value)
           }
         >
-          <option value="">no bug planted in the code</option>
+          <option value="">the code as it is</option>
           {protocol.mutants.map(({ id, title: name }) => (
             <option key={id} value={id}>
               {name}

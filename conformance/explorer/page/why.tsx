@@ -8,6 +8,7 @@ import type { View } from '../api/types.ts';
 const [ROWS, ROWS_ALONE] = [5, 16];
 
 function FaultLines({ fault: { at, values, grounds }, reference }: { readonly fault: Fault; readonly reference: string }): JSX.Element {
+  const rule = `${values.length > 0 ? 'rule' : 'condition'} in ${reference}, at ${at}`;
   return (
     <>
       {values.map(({ name, is, wanted }) => (
@@ -17,7 +18,7 @@ function FaultLines({ fault: { at, values, grounds }, reference }: { readonly fa
       ))}
       {grounds.map(({ within, formula, holds, facts }) => (
         <p key={formula} class="ground" data-inner={within !== undefined}>
-          <span class="quiet">{within === undefined ? `${values.length > 0 ? 'rule' : 'condition'} at ${at}` : `in ${within}`}: </span>
+          <span class="quiet">{within === undefined ? rule : `in ${within}`}: </span>
           <code>{formula}</code> {holds !== undefined && <strong>is {String(holds)}</strong>}
           {facts.length > 0 && <small>with {facts.join('; ')}</small>}
         </p>
@@ -68,7 +69,7 @@ function Row({ row, onSeek }: { readonly row: ChainStep; readonly onSeek: (() =>
         {step}
       </button>
       <p>
-        <b>{label}</b> {isWrong && <strong>not allowed</strong>}
+        <b>{label}</b> {isWrong && <strong>wrong step</strong>}
         {inputs.length > 0 && ` ← ${inputs.join(', ')}`}
         {guards.length > 0 && <span class="quiet"> when {guards.join(' and ')}</span>}
         <small>{changes.map(({ text, isRead }, n) => [n > 0 && '; ', isRead ? <mark key={text}>{text}</mark> : text])}</small>
