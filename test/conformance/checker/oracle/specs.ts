@@ -427,11 +427,14 @@ class SpecWriter {
       `Fair == Spec /\\ ${t.of(['', '\\A q \\in P : '])}${t.of(['WF', 'SF'])}_${t.of(['vars', 'w1'])}(${t.of(['Next', ...this.steps])})`,
       `Live == ${this.temporal(p, q, 1)}`,
     );
+    // A comparison with constants has a fast path, which must still report a value of another type.
+    const compared = t.rarely(8) ? ['Compared'] : [];
+    if (compared.length > 0) this.definitions.push(`Compared == w1 ${t.of(['# 1', '\\notin P', '# "a"', '# TRUE'])} \\/ w1 = w1`);
     const cells = this.variables.map((v) => `C${v.name} == INSTANCE Cell WITH cell <- ${v.name}`).join('\n');
     const lines = [
       `CONSTANT P = {${PROCESSES.join(', ')}}`,
       t.below(2) === 0 ? 'SPECIFICATION Spec' : 'INIT Init\nNEXT Next',
-      ...invariants.map((n) => `INVARIANT ${n}`),
+      ...[...invariants, ...compared].map((n) => `INVARIANT ${n}`),
       ...constraints.map((n) => `CONSTRAINT ${n}`),
       ...actionConstraints.map((n) => `ACTION_CONSTRAINT ${n}`),
       ...steps.map((n) => `PROPERTY ${n}`),
