@@ -64,7 +64,7 @@ export class MemoizingInterpreter extends Interpreter {
   /** Returns undefined for a formula that searches for states, because a search needs all variables. */
   private readsOf(x: X): Reads | undefined {
     if (!this.reads.has(x)) {
-      const parts = this.names.partsOf(x);
+      const parts = [...this.names.partsOf(x)];
       const symbols = new Set(parts.map((part) => part.k === 'ref' && part.sym));
       const now = this.variables.filter((variable) => symbols.has(variable));
       this.reads.set(x, parts.some(isSearch) ? undefined : { now, next: parts.some(isStep) ? now : [] });

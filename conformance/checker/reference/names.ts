@@ -123,20 +123,25 @@ export class Names {
     const value = this.config.values.get(op);
     if (value !== undefined) return { value };
     if (op.k !== 'op' || op.native !== undefined || op.body === undefined || op.params.length > 0) return { op, env: undefined };
-    return { x: op.body, env: undefined, isConstant: !this.partsOf(op.body).some((part) => part.k === 'ref' && part.sym.k === 'var') };
+    return { x: op.body, env: undefined, isConstant: !this.readsVariable(op.body) };
   }
 
-  /** All parts of an expression and of the definitions that it uses. */
-  partsOf(x: X): readonly X[] {
+  private readsVariable(x: X): boolean {
+    for (const part of this.partsOf(x)) if (part.k === 'ref' && part.sym.k === 'var') return true;
+    return false;
+  }
+
+  /** All parts of an expression and of the definitions that it uses, starting with the nearest. */
+  *partsOf(x: X): Iterable<X> {
     const parts = new Set([x]);
     // A loop over a set also visits the elements that are added meanwhile.
     for (const part of parts) {
+      yield part;
       forEachChild(part, (child) => parts.add(child));
       for (const sym of part.k === 'ref' ? [part.sym] : calledBy(part)) {
         const op = sym.k === 'var' ? sym : this.replacement(sym);
         if (op.k === 'op' && op.body !== undefined) parts.add(op.body);
       }
     }
-    return [...parts];
   }
 }
