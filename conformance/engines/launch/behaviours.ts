@@ -7,7 +7,7 @@ import { writeItfTrace } from '../../traces/index.ts';
 import type { Answer, Engine, EngineName, Question } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
 import { withinConstraints } from '../tlc/constrained.ts';
-import { isRelease174 } from '../tlc/transcript.ts';
+import { isRelease17 } from '../tlc/transcript.ts';
 import type { Environment } from '../tools/locate.ts';
 import { findTraces } from '../trace-files.ts';
 import { openEngine } from './open.ts';
@@ -61,7 +61,7 @@ export async function generateBehaviours(request: BehaviourRequest): Promise<Beh
 
 function ask(engine: Engine, question: Question): Promise<Answer> {
   if (engine.name === 'apalache') return askApalache(engine, question);
-  if (engine.name !== 'tlc' || !isRelease174(engine)) return engine.check(question);
+  if (engine.name !== 'tlc' || !isRelease17(engine)) return engine.check(question);
   return withScratch(async ({ folder }) => engine.check(await withinConstraints(question, folder)));
 }
 

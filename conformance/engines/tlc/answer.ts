@@ -18,7 +18,7 @@ import { type Answer, EngineFailure, type Question } from '../engine.ts';
 import type { Ended } from '../process/guarded.ts';
 import { moduleReader, sourceOf } from '../sources.ts';
 import { readTrace } from './trace.ts';
-import { CLASS, CODE, isRelease174, type Message, type Transcript } from './transcript.ts';
+import { CLASS, CODE, isRelease17, type Message, type Transcript } from './transcript.ts';
 import { uncheckedByTlc } from './unchecked.ts';
 
 /** A run of TLC that has ended. */
@@ -118,7 +118,7 @@ function assembled(question: Question, run: Run, version: string, found: Conclus
   const { simulate, seed, workers = 1 } = question;
   const last = (verdict === 'incomplete' || simulate !== undefined) && t.stats === undefined ? t.progress : undefined;
   // Release 1.7.4 does not count behaviours. Each of its workers makes the requested number.
-  const runs = t.simulated?.runs ?? (verdict === 'ok' && isRelease174(t) ? simulate && simulate.runs * workers : undefined);
+  const runs = t.simulated?.runs ?? (verdict === 'ok' && isRelease17(t) ? simulate && simulate.runs * workers : undefined);
   const counts = t.stats ?? (simulate === undefined ? last : undefined);
   return {
     engine: 'tlc',
@@ -261,8 +261,8 @@ function failed(t: Transcript, problem: Message, exit: number, texts: Texts): Co
   if (exit === EXIT.parse) return error('parse', ...parserError(t.parser, texts));
   if (exit === EXIT.config || isConfig(problem.inner)) {
     const [, keyword] = NEWER_KEYWORD.exec(texts.config?.text ?? '') ?? [];
-    if (keyword === undefined || !isRelease174(t)) return error('config', text, configPlace(text, texts));
-    const message = `TLC 1.7.4 does not support ${keyword}; use the embedded engine, or set TLA2TOOLS_JAR to a newer TLC`;
+    if (keyword === undefined || !isRelease17(t)) return error('config', text, configPlace(text, texts));
+    const message = `TLC 1.7 does not support ${keyword}; use the embedded engine, or set TLA2TOOLS_JAR to a newer TLC`;
     return error('unsupported', message, configPlace(text, texts));
   }
   if (problem.code === CODE.noInitial) return NO_INITIAL;

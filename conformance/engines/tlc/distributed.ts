@@ -10,11 +10,11 @@ import { withScratch } from '../process/guarded.ts';
 import { answerOf } from './answer.ts';
 import { type Installed, runTlc } from './run.ts';
 import { runServer, type ServerRun, workerCommand } from './server.ts';
-import { isRelease174, type Transcript } from './transcript.ts';
+import { isRelease17, type Transcript } from './transcript.ts';
 
 /** @throws TlaError `usage` if the distributed mode cannot check the model; EngineFailure */
 export async function checkDistributed(tlc: Installed, asked: Question, address: ServerAddress, model: Model | undefined): Promise<Answer> {
-  if (!isRelease174(tlc))
+  if (!isRelease17(tlc))
     throw usageError(
       `--distributed needs TLC 1.7.4, but ${tlc.classPath} is version ${tlc.version}. The distributed mode is broken in TLC's builds of 2026. ` +
         `Run ${lockstepCommand()} engines install tlc, and unset TLA2TOOLS_JAR.`,

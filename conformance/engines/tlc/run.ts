@@ -7,7 +7,7 @@ import type { Scratch } from '../process/guarded.ts';
 import { shippedFolders } from '../shipped.ts';
 import { shippedImports } from '../sources.ts';
 import type { Run } from './answer.ts';
-import { isRelease174, MessageReader, Transcript } from './transcript.ts';
+import { isRelease17, MessageReader, Transcript } from './transcript.ts';
 
 export interface TlcOptions {
   /** The path of the Java executable. */
@@ -100,7 +100,7 @@ function argumentsOf(tlc: Installed, question: Question, scratch: string): reado
           `num=${simulate.runs}${simulate.folder === undefined ? '' : `,file=${join(simulate.folder, 'behaviour')}`}`,
           '-depth',
           // Release 1.7.4 leaves the last step of a behaviour out of its file.
-          String(simulate.depth + (simulate.folder !== undefined && isRelease174(tlc) ? 1 : 0)),
+          String(simulate.depth + (simulate.folder !== undefined && isRelease17(tlc) ? 1 : 0)),
         ];
   return [
     ...javaOptions(tlc, scratch, librariesOf(question)),
@@ -130,5 +130,5 @@ function configArgument(tlc: Installed, { spec, config }: Question): string {
   // TLC finds a configuration inside a module's file only by the bare name.
   if (config.endsWith('.tla')) return basename(config);
   // Release 1.7.4 finds an absolute path only inside the specification's folder.
-  return isRelease174(tlc) ? relative(realpathSync(dirname(spec)), config) : config;
+  return isRelease17(tlc) ? relative(realpathSync(dirname(spec)), config) : config;
 }

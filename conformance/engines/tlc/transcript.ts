@@ -216,8 +216,9 @@ export class Transcript implements Listener {
   }
 }
 
-export function isRelease174({ version }: Pick<Transcript, 'version'>): boolean {
-  return version?.startsWith('2.19 ') === true;
+/** Matches releases 1.7.3 and 1.7.4. Builds of 1.8 have used the same numbers, but with "Day Month" in place of a date. */
+export function isRelease17({ version }: Pick<Transcript, 'version'>): boolean {
+  return /^2\.1[89] of \d/.test(version ?? '');
 }
 
 function integer(text: string): number {

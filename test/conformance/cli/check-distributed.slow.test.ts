@@ -1,10 +1,10 @@
-/** `lockstep check --engine tlc --distributed`, with a shell script in place of Java, and with a real TLC 1.7.4 if there is one. */
+/** `lockstep check --engine tlc --distributed`, with a shell script in place of Java, and with a real TLC 1.7 if there is one. */
 import { spawn } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LOCKSTEP } from '../../processes.ts';
-import { realTlc174 } from '../engines/real.ts';
+import { realTlc17 } from '../engines/real.ts';
 import { linesOf, RECORDED, SPECS } from '../engines/tlc/recorded.ts';
 import { Folder, type Ran, spec } from './support.ts';
 
@@ -189,7 +189,7 @@ describe('usage errors of --distributed', () => {
     expect(await folder.run([...small('ok'), ...flags])).toMatchObject({ code: 1, err: expect.stringContaining(why) });
   });
 
-  it('--distributed rejects a TLC version other than 1.7.4', async () => {
+  it('--distributed rejects a TLC version after 1.7', async () => {
     const ran = await check({ version: '2026.04.29.170100' });
     expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/needs TLC 1\.7\.4, but .* is version 2026\.04\.29/) });
   });
@@ -207,7 +207,7 @@ Near == TLCGet("level") < 3\nPost == TRUE`;
   });
 });
 
-describe('with a real TLC 1.7.4', () => {
+describe('with a real TLC 1.7', () => {
   const body = `Init == \\E n \\in 0..3 : x = <<n % 2, 0, 0>>
 Next == \\E i \\in 1..3, d \\in 1..2 : x[i] < 9 /\\ x' = [x EXCEPT ![i] = @ + d]
 Low == x[1] + x[2] < 12\nSmall == x[3] < 5\nDefined == 1 \\div (5 - x[1]) < 2`;
@@ -218,7 +218,7 @@ Low == x[1] + x[2] < 12\nSmall == x[3] < 5\nDefined == 1 \\div (5 - x[1]) < 2`;
     ['deadlock', ''],
     ['error', 'INVARIANT Defined'],
   ] as const)('distributed TLC gives the same verdict (%s), counts and trace as a local TLC run', async ([verdict, config], ctx) => {
-    await realTlc174(ctx);
+    await realTlc17(ctx);
     // The configuration beside the module has the same name, and must not reach the workers.
     folder.write({ ...spec('spec/M', ''), 'spec/M.tla': spec('M', body)['M.tla'] ?? '', 'M.cfg': `INIT Init NEXT Next ${config}` });
     const result = async (flags: readonly string[]): Promise<object> => {

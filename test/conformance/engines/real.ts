@@ -4,9 +4,10 @@
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import type { TestContext } from 'vitest';
+import { type TestContext, vi } from 'vitest';
 import type { Engine } from '../../../conformance/engines/engine.ts';
 import { openEngine } from '../../../conformance/engines/launch/open.ts';
+import { isRelease17 } from '../../../conformance/engines/tlc/transcript.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -18,14 +19,16 @@ declare module 'vitest' {
 /** The TLC of TLA2TOOLS_JAR. */
 export async function realTlc(ctx: TestContext): Promise<Engine> {
   if ((process.env.TLA2TOOLS_JAR ?? '') === '') lacks(ctx, 'no TLC');
+  // The tests' models are tiny, so Java's optimizing compiler would waste a third of the processor time.
+  vi.stubEnv('JAVA_TOOL_OPTIONS', '-XX:TieredStopAtLevel=1');
   const opened = await openEngine('tlc', process.env);
   if ('why' in opened) throw new Error(opened.why);
   return opened.engine;
 }
 
-/** TLA2TOOLS_JAR is release 1.7.4, whose distributed mode works. */
-export async function realTlc174(ctx: TestContext): Promise<void> {
-  if (!(await realTlc(ctx)).version.startsWith('2.19 ')) lacks(ctx, 'no TLC 1.7.4');
+/** TLA2TOOLS_JAR is a release 1.7, whose distributed mode works. */
+export async function realTlc17(ctx: TestContext): Promise<void> {
+  if (!isRelease17(await realTlc(ctx))) lacks(ctx, 'no TLC 1.7');
 }
 
 /** The path of the Apalache of APALACHE_HOME. */

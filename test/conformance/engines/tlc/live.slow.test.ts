@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Answer, EngineFailure } from '../../../../conformance/engines/engine.ts';
 import { tlcEngine } from '../../../../conformance/engines/tlc/index.ts';
-import { isRelease174 } from '../../../../conformance/engines/tlc/transcript.ts';
+import { isRelease17 } from '../../../../conformance/engines/tlc/transcript.ts';
 import { locateJava } from '../../../../conformance/engines/tools/locate.ts';
 import { realTlc } from '../real.ts';
 import { answerTo, linesOf, modelOf, questionOf, RECORDED, SPECS } from './recorded.ts';
@@ -31,8 +31,8 @@ function lasting({ version: _, seconds: _s, trace, error, ...rest }: Answer): ob
   return { ...rest, error: error?.render(), states, loop: itf?.loop, back: back?.name };
 }
 
-/** Release 1.7.4 prints no arguments of actions, and words two errors differently. */
-function as174(line: string): string {
+/** Release 1.7 prints no arguments of actions, and words two errors differently. */
+function as17(line: string): string {
   return line
     .replace(/^(\d+: <\w+)\(.*?\)/, '$1')
     .replace('variable is not defined', 'variable is not assigned')
@@ -40,8 +40,8 @@ function as174(line: string): string {
     .replace('which is out of bounds', 'to integer 3 which is out of domain');
 }
 
-/** The fields that release 1.7.4 does not report, by recording. */
-const MISSING_IN_174: Readonly<Record<string, object>> = {
+/** The fields that release 1.7 does not report, by recording. */
+const MISSING_IN_17: Readonly<Record<string, object>> = {
   ...Object.fromEntries(['stuttering', 'lasso', 'assert', 'evaluation', 'typed', 'halving'].map((name) => [name, { depth: undefined }])),
   'property-initial': { warnings: [] },
   'simulate-deadlock': { runs: undefined },
@@ -60,14 +60,14 @@ describe('a real TLC', () => {
     'an installed TLC gives the same result as the TLC output saved in the fixtures (case: %s)',
     async ([, r], ctx) => {
       const tlc = await realTlc(ctx);
-      const [answer, old] = [await tlc.check(questionOf(r)), isRelease174(tlc)];
+      const [answer, old] = [await tlc.check(questionOf(r)), isRelease17(tlc)];
       if (old && WITH_POSTCONDITION.includes(r.name)) {
         expect(answer).toMatchObject({ verdict: 'error', error: { errorClass: 'unsupported', loc: { line: 3 } } });
-        expect(answer.message).toMatch(/^TLC 1\.7\.4 does not support POSTCONDITION/);
+        expect(answer.message).toMatch(/^TLC 1\.7 does not support POSTCONDITION/);
         return;
       }
-      const recorded = answerTo(old ? linesOf(r).map(as174) : linesOf(r), r.exit, questionOf(r), await modelOf(r));
-      expect(lasting(answer)).toEqual({ ...lasting(recorded), ...(old ? MISSING_IN_174[r.name] : {}) });
+      const recorded = answerTo(old ? linesOf(r).map(as17) : linesOf(r), r.exit, questionOf(r), await modelOf(r));
+      expect(lasting(answer)).toEqual({ ...lasting(recorded), ...(old ? MISSING_IN_17[r.name] : {}) });
     },
   );
 

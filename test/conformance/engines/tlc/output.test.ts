@@ -253,6 +253,14 @@ describe('a simulation by release 1.7.4, which prints no statistics', () => {
     expect(await answer('simulate', pinned)).toMatchObject({ verdict: 'ok', complete: false, runs: 5 });
   });
 
+  it.each([
+    ['2.18 of 20 March 2023', 5],
+    ['2.18 of Day Month 20??', undefined],
+  ])('the number of runs is inferred only for a release 1.7, not for a build of 1.8 (version %s)', async (version, runs) => {
+    const edited = (lines: readonly string[]): readonly string[] => pinned(lines).map((line) => line.replace(/2\.19 of .*/, version));
+    expect((await answer('simulate', edited)).runs).toBe(runs);
+  });
+
   it('the output of a TLC 1.7.4 simulation is rejected if it is truncated or TLC exited with an error code', async () => {
     await expect(answer('simulate', (lines) => pinned(lines).slice(0, -3))).rejects.toThrow(EngineFailure);
     await expect(answer('simulate', pinned, 255)).rejects.toThrow(EngineFailure);
