@@ -1,15 +1,28 @@
 /**
- * The last step of .ci/run. It counts the steps, tests and models, and prints `N passed, N failed` as its last line. It is plain JavaScript without
+ * The last step of .ci/run. It counts the steps, tests, models and mutants, and prints `N passed, N failed` as its last line. It is plain JavaScript without
  * dependencies, because it must also run after a failed installation.
- * Usage: node scripts/ci-summary.mjs STEPS_FILE MODELS_JUNIT FAST_VITEST_JSON SLOW_VITEST_JSON
+ * Usage: node scripts/ci-summary.mjs OUT_FOLDER
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 
-const [stepsFile = '', modelsFile = '', fastFile = '', slowFile = ''] = process.argv.slice(2);
+const [out = ''] = process.argv.slice(2);
+/** @param {string} name */
+const read = (name) => readFileSync(join(out, name), 'utf8');
+/** After `--fail-fast` or a signal has stopped the run, missing results are expected. */
+const isStopped = existsSync(join(out, 'stopped'));
+
+/** @type {string[]} */
 const failures = [];
 let passed = 0;
+/** The number of reused results of each step. @type {Map<string, number>} */
+const reused = new Map();
 /** The number of skipped tests for each missing program. @type {Map<string, number>} */
 const skipped = new Map();
+/** The processor seconds of each step. @type {Map<string, number>} */
+const seconds = new Map();
+/** The verdict of each step and test file that ran. @type {Map<string, string>} */
+const ran = new Map();
 
 /** @param {boolean} ok @param {string} name */
 function count(ok, name) {
@@ -17,13 +30,26 @@ function count(ok, name) {
   else failures.push(name);
 }
 
-/** One line for each step: name, verdict, seconds, separated by tabs. */
+/** @param {Map<string, number>} counts @param {string} key @param {number} n */
+function add(counts, key, n) {
+  counts.set(key, (counts.get(key) ?? 0) + n);
+}
+
+/** CI provides TLC, so a test that lacks it fails. @param {string} why @param {string} name */
+function countSkipped(why, name) {
+  if (why === 'no TLC') count(false, `${name} (no TLC)`);
+  else add(skipped, why, 1);
+}
+
+/** One line for each step: name, verdict, seconds and `USER + SYSTEM` processor seconds, separated by tabs. */
 function countSteps() {
-  const steps = readFileSync(stepsFile, 'utf8')
-    .split('\n')
-    .filter((line) => line !== '');
-  for (const [name = '', verdict] of steps.map((line) => line.split('\t'))) count(verdict === 'passed', `step ${name} (${verdict})`);
-  if (steps.length === 0) count(false, 'no step ran');
+  const lines = read('steps').split('\n');
+  for (const [name = '', verdict = '', , used = ''] of lines.filter((line) => line !== '').map((line) => line.split('\t'))) {
+    ran.set(name, verdict);
+    for (const part of used.split(' + ')) add(seconds, name, Number(part) || 0);
+    if (verdict !== 'stopped') count(verdict === 'passed', `step ${name} (${verdict})`);
+  }
+  if (ran.size === 0) count(false, 'no step ran');
 }
 
 /**
@@ -32,39 +58,93 @@ function countSteps() {
  * @param {string} reportFile @param {boolean} maySkip
  */
 function countTests(reportFile, maySkip) {
-  const start = passed;
-  const report = JSON.parse(readFileSync(reportFile, 'utf8'));
-  for (const file of report.testResults) {
+  let tests = 0;
+  for (const file of JSON.parse(read(reportFile)).testResults) {
+    ran.set(relative('.', file.name), file.status);
     for (const test of file.assertionResults) {
+      const name = `${file.name}: ${test.fullName}`;
       const why = maySkip && test.status === 'skipped' ? test.meta?.skipped : undefined;
-      if (typeof why === 'string') skipped.set(why, (skipped.get(why) ?? 0) + 1);
-      else count(test.status === 'passed', `${file.name}: ${test.fullName} (${test.status})`);
+      if (typeof why === 'string') countSkipped(why, name);
+      else if (!isStopped || test.status === 'passed' || test.status === 'failed')
+        count(test.status === 'passed', `${name} (${test.status})`);
+      // The few files that a run selects may all lack a program.
+      if (test.status === 'passed' || (why !== undefined && reused.has('slow-tests'))) tests += 1;
     }
     const silent =
       file.status !== 'passed' &&
       file.assertionResults.every((/** @type {{ status: string }} */ test) => test.status === 'passed' || test.status === 'skipped');
     if (silent) count(false, `${file.name}: ${file.message || file.status}`);
   }
-  if (passed === start) count(false, 'no test passed');
+  if (tests === 0 && !isStopped) count(false, 'no test passed');
 }
 
-/** The JUnit report of `lockstep check spec/`. A passed model has no child element. Models that were left out, and warnings, do not count. */
-function countModels() {
-  const cases = readFileSync(modelsFile, 'utf8').matchAll(/<testcase name="([^"]*)" classname="([^"]*)"[^>]*>(?:<(\w[\w-]*))?/g);
-  const checked = [...cases].filter(([, , , child]) => child !== 'skipped' && child !== 'system-out');
-  for (const [, name, folder, child] of checked) count(child === undefined, `model ${folder}/${name}`);
-  if (checked.length === 0) count(false, 'no model was checked');
+/** Counts the JUnit report of a step. Cases that were left out, and warnings, do not count. @param {string} step */
+function countCases(step) {
+  let checked = 0;
+  const cases = read(`${step}.xml`).matchAll(/<testcase name="([^"]*)" classname="([^"]*)"[^>]*?(?:\/>|>(.*?)<\/testcase>)/gs);
+  for (const [, name, suite, body = ''] of cases) {
+    const isFailed = /<(failure|error)\b/.test(body);
+    if (!isFailed && /<(skipped|system-out)\b/.test(body)) continue;
+    checked += 1;
+    if (!isFailed && body.includes('<property name="cached" value="true"/>')) add(reused, step, 1);
+    else count(!isFailed, `${step}: ${suite}/${name}`);
+  }
+  if (checked === 0) count(false, `${step} checked nothing`);
 }
 
-for (const part of [countSteps, () => countTests(fastFile, false), () => countTests(slowFile, true), countModels]) {
+/** @returns {import('./ci/plan.ts').Plan['units']} */
+const units = () => JSON.parse(read('plan.json')).units;
+/** @param {string} name */
+const isTestFile = (name) => name.startsWith('test/');
+
+function countReused() {
+  for (const { name, reused: result } of units()) {
+    if (result === undefined) continue;
+    add(reused, isTestFile(name) ? 'slow-tests' : name, result.passed);
+    for (const why of result.skipped) countSkipped(why, name);
+  }
+}
+
+function countSlowTests() {
+  if (ran.has('slow-tests') || !reused.has('slow-tests')) countTests('slow.json', true);
+}
+
+function countMissing() {
+  const selected = units().flatMap(({ name, reused: result }) => (result === undefined ? [name] : []));
+  for (const name of new Set([...selected, ...readdirSync(join(out, 'begun'))])) if (!ran.has(name)) count(false, `${name} has no result`);
+}
+
+/** Runs a part of the count. @param {() => void} part @param {string} [step] the step whose report the part reads */
+function attempt(part, step) {
+  if (isStopped && step !== undefined && (ran.get(step) ?? 'stopped') === 'stopped') return;
   try {
     part();
   } catch (error) {
     count(false, `no report: ${error instanceof Error ? error.message : error}`);
   }
 }
-console.log('');
+
+attempt(countSteps);
+attempt(countReused, 'select');
+attempt(() => countTests('fast.json', false), 'tests');
+attempt(countSlowTests, 'slow-tests');
+for (const step of ['models', 'conform', 'mutate']) attempt(() => countCases(step), step);
+if (!isStopped) attempt(countMissing);
+else if (failures.length === 0) count(false, 'the run was stopped');
+
+/** @param {Map<string, number>} counts */
+const total = (counts) => [...counts.values()].reduce((sum, n) => sum + n, 0);
+/** @param {Map<string, number>} counts */
+const largestFirst = (counts) =>
+  [...counts]
+    .sort(([, a], [, b]) => b - a)
+    .map(([name, n]) => `${name} ${n}`)
+    .join(', ');
+
+console.log(`\nPROCESSOR ${total(seconds)} s: ${largestFirst(seconds)}`);
 for (const name of failures) console.log(`FAILED ${name.replaceAll('\n', ' ').slice(0, 300)}`);
+if (isStopped) console.log('STOPPED before all checks had run');
 for (const [why, n] of skipped) console.log(`SKIPPED ${n} ${n === 1 ? 'test' : 'tests'}: ${why}; what they show was not shown here`);
+if (reused.size > 0) console.log(`REUSED ${total(reused)} results that passed before with the same inputs: ${largestFirst(reused)}`);
 console.log(`${passed} passed, ${failures.length} failed`);
 process.exitCode = failures.length > 0 ? 1 : 0;

@@ -1,6 +1,6 @@
 /** Tests the line `N passed, N failed`. Nothing that failed or did not run may count as a pass. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,22 +9,31 @@ import { type Finding, problemFinding } from '../conformance/runner/report/findi
 import { junit } from '../conformance/runner/report/junit.ts';
 
 const script = fileURLToPath(new URL('../scripts/ci-summary.mjs', import.meta.url));
-const twoSteps = 'lint\tpassed\t1\ntypes\tpassed\t2\n';
+const twoSteps = 'lint\tpassed\t1\t3 + 1\ntypes\tpassed\t2\t5 + 0\n';
 const test = (status: string): object => ({ fullName: 'a test', status });
-const lacking = { ...test('skipped'), meta: { skipped: 'no TLC' } };
+const lacking = { ...test('skipped'), meta: { skipped: 'no Apalache' } };
 const file = (status: string, ...tests: readonly object[]): object => ({ name: 'a.test.ts', status, message: '', assertionResults: tests });
 
 let dir = '';
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'lockstep-ci-'));
+  mkdirSync(join(dir, 'begun'));
+  writePlan();
+  for (const step of ['conform', 'mutate']) writeFileSync(join(dir, `${step}.xml`), CACHED);
   writeModels({ ...model, verdict: 'passed' }, { ...model, verdict: 'undecided', message: 'left out' });
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const model = { suite: 'spec/raft', name: 'A.cfg', seconds: 0 };
 
+const CACHED = '<testcase name="a" classname="b" time="0"><properties><property name="cached" value="true"/></properties></testcase>';
+
+function writePlan(...units: readonly object[]): void {
+  writeFileSync(join(dir, 'plan.json'), JSON.stringify({ units }));
+}
+
 function writeModels(...findings: readonly Finding[]): void {
-  writeFileSync(join(dir, 'models'), junit({ findings, claim: '', command: '', title: '', version: '', exitCode: 0 }));
+  writeFileSync(join(dir, 'models.xml'), junit({ findings, claim: '', command: '', title: '', version: '', exitCode: 0 }));
 }
 
 type Files = readonly object[] | string | undefined;
@@ -34,8 +43,9 @@ const passing = [file('passed', test('passed'))];
 function ran(steps: string, slow: Files, fast: Files = passing): { readonly stdout: string; readonly status: number | null } {
   writeFileSync(join(dir, 'steps'), steps);
   for (const [name, files] of Object.entries({ fast, slow }))
-    if (files !== undefined) writeFileSync(join(dir, name), typeof files === 'string' ? files : JSON.stringify({ testResults: files }));
-  return spawnSync(process.execPath, [script, 'steps', 'models', 'fast', 'slow'], { cwd: dir, encoding: 'utf8' });
+    if (files !== undefined)
+      writeFileSync(join(dir, `${name}.json`), typeof files === 'string' ? files : JSON.stringify({ testResults: files }));
+  return spawnSync(process.execPath, [script, '.'], { cwd: dir, encoding: 'utf8' });
 }
 
 function output(steps: string, slow: Files): string {
@@ -55,6 +65,13 @@ describe('the summary of a run', () => {
     ['a skipped test', twoSteps, [file('passed', test('passed'), test('pending'))], '5 passed, 1 failed', 1],
     ['a test that was skipped without a reason', twoSteps, [file('passed', test('passed'), test('skipped'))], '5 passed, 1 failed', 1],
     ['a test that was skipped for want of a program', twoSteps, [file('passed', test('passed'), lacking)], '5 passed, 0 failed', 0],
+    [
+      'a test that lacks TLC',
+      twoSteps,
+      [file('passed', test('passed'), { ...lacking, meta: { skipped: 'no TLC' } })],
+      '5 passed, 1 failed',
+      1,
+    ],
     ['nothing but skipped tests', twoSteps, [file('passed', lacking)], '4 passed, 1 failed', 1],
     ['a file that did not load', twoSteps, [file('failed'), file('passed', test('passed'))], '5 passed, 1 failed', 1],
     ['no test at all', twoSteps, [], '4 passed, 1 failed', 1],
@@ -81,9 +98,36 @@ describe('the summary of a run', () => {
   it('the CI summary counts each failed TLA+ model check as one failure', () => {
     const problem = { rule: 'unexpected', message: 'a > b' } as const;
     writeModels(...(['failed', 'error', 'noted'] as const).map((verdict) => problemFinding(model, verdict, problem)));
-    expect(output(twoSteps, passing)).toMatch(/^FAILED model spec\/raft\/A.cfg\n4 passed, 2 failed$/m);
+    expect(output(twoSteps, passing)).toMatch(/^FAILED models: spec\/raft\/A.cfg\nREUSED .*\n4 passed, 2 failed$/m);
     writeModels();
     expect(summary(twoSteps, passing)).toEqual(['4 passed, 1 failed', 1]);
+  });
+
+  it('the CI summary counts reused results apart, and needs no report if all slow tests are reused', () => {
+    writePlan(
+      { name: 'test/a.slow.test.ts', reused: { passed: 7, skipped: ['no Apalache'] } },
+      { name: 'package', reused: { passed: 1, skipped: [] } },
+    );
+    expect(output(twoSteps, undefined)).toMatch(
+      /^SKIPPED 1 test: no Apalache;.*\nREUSED 10 results .*: slow-tests 7, package 1, .*\n4 passed, 0 failed\n$/m,
+    );
+  });
+
+  it('the CI summary fails if a selected check, or a step that was started, has no result', () => {
+    writePlan({ name: 'test/a.slow.test.ts', reused: { passed: 7, skipped: [] } }, { name: 'test/b.slow.test.ts' }, { name: 'package' });
+    mkdirSync(join(dir, 'begun/layers'));
+    expect(output(twoSteps, undefined).match(/^FAILED .*/gm)).toEqual(
+      ['test/b.slow.test.ts', 'package', 'layers'].map((name) => `FAILED ${name} has no result`),
+    );
+  });
+
+  it('the CI summary fails for a run that was stopped, even if nothing had failed', () => {
+    writeFileSync(join(dir, 'stopped'), '');
+    expect(summary(`${twoSteps}tests\tstopped\t1\n`, undefined)).toEqual(['2 passed, 1 failed', 1]);
+  });
+
+  it('the CI summary prints the processor time of the run and of each step', () => {
+    expect(output(twoSteps, passing)).toMatch(/^PROCESSOR 9 s: types 5, lint 4$/m);
   });
 
   it('the CI summary marks a step that timed out as FAILED', () => {
@@ -91,6 +135,6 @@ describe('the summary of a run', () => {
   });
 
   it('the CI summary prints how many tests were skipped and which tool they lacked', () => {
-    expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)])).toMatch(/^SKIPPED 2 tests: no TLC;/m);
+    expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)])).toMatch(/^SKIPPED 2 tests: no Apalache;/m);
   });
 });

@@ -27,6 +27,7 @@ interface Job {
   readonly 'runs-on': string;
   readonly 'timeout-minutes'?: number;
   readonly permissions?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<Record<string, string>>;
   readonly strategy?: {
     readonly matrix: {
       readonly node?: readonly string[];
@@ -80,7 +81,7 @@ describe.each(jobs)('%s', (_, job) => {
   it('each workflow job pins the versions of its actions, and has only the permissions that its steps need', () => {
     const used = job.steps.flatMap(({ uses }) => uses ?? []);
     for (const action of used.filter((one) => !OWN.test(one)))
-      expect(action).toMatch(/^(actions\/[\w-]+|github\/codeql-action\/[\w-]+)@v\d+$/);
+      expect(action).toMatch(/^(actions\/[\w-]+|actions\/cache\/(restore|save)|github\/codeql-action\/[\w-]+)@v\d+$/);
     const rights = RIGHTS.filter(([step]) => job.steps.some(({ uses, run }) => step.test(uses ?? run ?? ''))).map(([, right]) => right);
     expect(rights.length).toBeLessThanOrEqual(1);
     expect(job.permissions).toEqual(rights[0]);
@@ -175,8 +176,8 @@ function tlcMinutes(models: readonly { readonly name: string }[]): number {
 }
 
 describe('the engines', () => {
-  it("the CI job that compares results with TLC is split so that each shard's estimated time is under a third of its timeout", () => {
-    const job = workflows.find(([name]) => name === 'ci.yml')?.[1].jobs.engines ?? expect.fail('There is no job');
+  it("the nightly job that compares results with TLC is split so that each shard's estimated time is under a third of its timeout", () => {
+    const job = workflows.find(([name]) => name === 'nightly.yml')?.[1].jobs.engines ?? expect.fail('There is no job');
     const shards = job.strategy?.matrix.shard ?? expect.fail('The job has no shards');
     expect(commands(job)).toContain('npm run -s lockstep -- crosscheck --shard "$SHARD"');
     expect(shards).toEqual(shards.map((_, i) => i + 1));
@@ -202,6 +203,11 @@ describe('the nightly workflow', () => {
 
   it('the nightly workflow runs on a schedule and on demand', () => {
     expect(Object.keys(nightly?.on ?? {}).sort()).toEqual(['schedule', 'workflow_dispatch']);
+  });
+
+  it('the nightly workflow runs .ci/run without a record', () => {
+    expect(nightly?.jobs.ci?.steps.at(-1)?.run).toBe('.ci/run');
+    expect(nightly?.jobs.ci?.env).toEqual({ CI_RECORD: 'off' });
   });
 
   it('the nightly workflow runs each job that `npm run nightly` lists', () => {
@@ -265,7 +271,11 @@ describe('every push', () => {
   });
 
   it('CI runs on the oldest supported Node version, and on Node 22 and 24', () => {
-    const node = workflows.find(([name]) => name === 'ci.yml')?.[1].jobs.ci?.strategy?.matrix.node;
+    const { ci, fast } = workflows.find(([name]) => name === 'ci.yml')?.[1].jobs ?? {};
+    const node = [
+      ...(ci?.steps.flatMap((step) => step.with?.['node-version'] ?? []) ?? []),
+      ...(fast?.strategy?.matrix.node ?? []),
+    ].toSorted();
     const engines: string = JSON.parse(read('package.json')).engines.node;
     expect(node).toEqual([engines.replace('>=', ''), '22', '24']);
   });

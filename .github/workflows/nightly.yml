@@ -14,6 +14,80 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
+  # The checks of a push, without reusing any result. A push runs them only on Node 22.
+  ci:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ["20.19", "22", "24"]
+    env:
+      CI_RECORD: "off"
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache-dependency-path: "**/go.mod"
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+      # The runner's image includes Rust.
+      - run: pip install pytest
+      - run: sudo .ci/redis
+      - run: .ci/run
+
+  # Only this job runs Apalache on the models that were not written for it.
+  engines:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+    env:
+      SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+      LOCKSTEP_ENGINES: ${{ github.workspace }}/.ci/engines
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          cache: npm
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+      - uses: actions/cache@v5
+        with:
+          path: ${{ env.LOCKSTEP_ENGINES }}
+          key: engines-${{ runner.os }}-${{ hashFiles('conformance/engines/tools/tools.lock.json') }}
+      - run: npm ci
+      # What the cache holds is verified like what is downloaded.
+      - run: npm run -s lockstep -- engines install all
+      - run: npm run -s lockstep -- engines doctor
+      - run: npm run -s lockstep -- crosscheck --shard "$SHARD"
+      # .ci/run has no Apalache, so it skips some of these tests.
+      - if: ${{ !cancelled() && matrix.shard == 1 }}
+        run: |
+          TLA2TOOLS_JAR=$(echo "$LOCKSTEP_ENGINES"/tlc-*/tla2tools.jar)
+          APALACHE_HOME=$(echo "$LOCKSTEP_ENGINES"/apalache-*)
+          export TLA2TOOLS_JAR APALACHE_HOME
+          git grep -lE 'real(Tlc|Apalache)' -- '*.slow.test.ts' | xargs npm run test:slow --
+
   list:
     runs-on: ubuntu-latest
     timeout-minutes: 10
