@@ -7,7 +7,7 @@ import { folders, root } from '../models/manifest.ts';
 import { REMOVALS } from './removals.ts';
 
 /** The text of each module, by name. */
-type Modules = Readonly<Record<string, string>>;
+export type Modules = Readonly<Record<string, string>>;
 
 export interface Run {
   readonly title: string;
@@ -26,7 +26,7 @@ export const proofs: ReadonlyMap<string, string> = new Map(
 );
 
 /** Parses a proof, and returns it with the modules of spec/ that it uses. */
-function modulesOf(proof: string): Modules {
+export function modulesOf(proof: string): Modules {
   const path = proofs.get(proof);
   if (path === undefined) throw new Error(`There is no proof ${proof}. The proofs are: ${[...proofs.keys()].join(', ')}`);
   const { spec, read } = findModule(root, path, {});
@@ -55,7 +55,7 @@ function linesOf(text: string, lemma: string): readonly string[] {
 }
 
 /** One run for the whole proof, and one for each removed guard. */
-export function runsOf(proof: string): readonly Run[] {
+export function runsOf(proof: string): readonly [Run, ...Run[]] {
   const modules = modulesOf(proof);
   // --stretch multiplies the provers' time limits, so that a slow host does not fail a proof.
   const args = ['--strict', '--method', 'smt,zenon', '--stretch', '10', `${proof}.tla`];
