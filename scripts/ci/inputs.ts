@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { Checkout } from './checkout.ts';
 import { COMMAND_LIST, Imports } from './imports.ts';
-import { AREAS, type Area, OF_SERVERS, PROTOCOLS, RULES } from './rules.ts';
+import { AREAS, type Area, OF_SERVERS, PROTOCOLS, type Protocol, RULES } from './rules.ts';
 
 /** Each check asks about every file, so the answers are cached. */
 const areasOfPaths = new Map<string, Area | undefined>();
@@ -23,7 +23,6 @@ const SIGNS: readonly (readonly [area: Area, sign: RegExp])[] = [
   ['manual', /\bdocs['"`/]|\b(README|MODELS|CHANGELOG|CONTRIBUTING|SECURITY)\.md|spec\/\S*\.md\b|markdownFiles/],
   ['servers', /src\/(node|replica)\b|from \\?['"]lockstep-consensus(\/node|\/replica)?\\?['"]|replicated-list|['"`]validate['"`]/],
   ['page', /dist\/explorer|['"`]explore['"`]/],
-  ...PROTOCOLS.map((name) => [name, signOf(name)] as const),
 ];
 
 /** Text that shows the use of all protocols: an import of their list, spec/ as a whole, or a folder of spec/ with a computed name. */
@@ -32,6 +31,7 @@ const SIGN_OF_ALL = /\b(bindings|catalogues|known)\b[^;]* from '[^']*bindings\/(
 /** A TLA+ module can import any module of spec/ by its name. */
 const MODULE_NAMES = /(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)|(\w+)\.tla\b|['"`]([A-Z]\w+)['"`]/g;
 
+const specificationOf = (name: Protocol): Area => `spec/${name}`;
 const withoutComments = (code: string): string => code.replace(/^\s*(\/\/|\/\*\*|\* ).*$/gm, '');
 
 export class Inputs {
@@ -53,10 +53,12 @@ export class Inputs {
       if (area !== undefined) this.modules.set(name, [...(this.modules.get(name) ?? []), area]);
     }
     for (const name of PROTOCOLS) {
-      const own = specifications.filter((path) => areaOf(path) === name);
+      const own = specifications.filter((path) => areaOf(path) === `spec/${name}`);
       const imported = own.flatMap((path) => checkout.read(path).match(/^\s*EXTENDS\s+[\w\s,]*|\bINSTANCE\s+\w+/gm) ?? []);
       const libraries = /"library":\s*\[[^\]]*/.exec(checkout.read(`spec/${name}/manifest.json`))?.[0] ?? '';
-      this.needs.set(name, [...this.ofModules(imported.join(';')), ...PROTOCOLS.filter((other) => libraries.includes(`/${other}"`))]);
+      const listed = PROTOCOLS.filter((other) => libraries.includes(`/${other}"`));
+      this.needs.set(`spec/${name}`, [...this.ofModules(imported.join(';')), ...listed.map(specificationOf)]);
+      this.needs.set(name, [specificationOf(name)]);
     }
     const loaded = checkout.read(COMMAND_LIST).matchAll(/name: '([\w-]+)'.*?import\('([^']+)'\)/gs);
     this.commands = new Map([...loaded].map(([, name = '', file = '']) => [name, posix.join(posix.dirname(COMMAND_LIST), file)]));
@@ -71,11 +73,12 @@ export class Inputs {
     const text = [unit, ...own.map((path) => withoutComments(this.checkout.read(path)))].join('\n');
     const commands = [...this.commands].filter(([name]) => new RegExp(`(['"\`]|lockstep )${name}['"\` ]`).test(text));
     const files = new Set([...imported, ...commands.flatMap(([, file]) => [...this.imports.of(file)])]);
+    const named = rule.picksByName !== true && SIGN_OF_ALL.test(text) ? PROTOCOLS : PROTOCOLS.filter((name) => signOf(name).test(text));
     const areas = new Set<Area>([
       ...rule.uses,
       ...[...files].flatMap((path) => areaOf(path) ?? []).filter((area) => area !== 'tests'),
       ...SIGNS.filter(([, sign]) => sign.test(text)).map(([area]) => area),
-      ...(rule.picksByName !== true && SIGN_OF_ALL.test(text) ? PROTOCOLS : []),
+      ...(rule.runsOnlyImports === true ? named.map(specificationOf) : named),
       ...this.ofModules(text),
     ]);
     for (const area of areas) for (const needed of this.needs.get(area) ?? []) areas.add(needed);

@@ -9,7 +9,10 @@ export const PROTOCOLS = [
   ...['bridge', 'progress', 'recovery', 'safeguards', 'store'],
 ] as const;
 
-export type Area = (typeof PROTOCOLS)[number] | 'tests' | 'manual' | 'servers' | 'page';
+export type Protocol = (typeof PROTOCOLS)[number];
+
+/** A protocol's name means its code, which always needs its specification too. */
+export type Area = Protocol | `spec/${Protocol}` | 'tests' | 'manual' | 'servers' | 'page';
 
 /** The first match counts. */
 export const AREAS: readonly (readonly [area: Area, paths: RegExp])[] = [
@@ -17,7 +20,8 @@ export const AREAS: readonly (readonly [area: Area, paths: RegExp])[] = [
   ['manual', /^(docs\/|(spec\/.*|[^/]*)\.md$)/],
   ['servers', /^src\/(node|replica)\//],
   ['page', /^(conformance\/explorer\/page|scripts\/bug-pages)\//],
-  ...PROTOCOLS.map((name) => [name, new RegExp(`^(src|spec|conformance/bindings|test/src|test/spec)/${name}/`)] as const),
+  ...PROTOCOLS.map((name) => [`spec/${name}`, new RegExp(`^spec/${name}/`)] as const),
+  ...PROTOCOLS.map((name) => [name, new RegExp(`^(src|conformance/bindings|test/src|test/spec)/${name}/`)] as const),
 ];
 
 /** A server can run each of these, and its logs are validated against their specifications. */
@@ -29,6 +33,8 @@ export interface Rule {
   readonly uses: readonly Area[];
   /** The checks load the list of all bindings or specifications, but use only the entries that they name. */
   readonly picksByName?: true;
+  /** The checks read the specifications of the protocols that they name, and run only the code that they import. */
+  readonly runsOnlyImports?: true;
 }
 
 const below = (folder: string, ...names: readonly string[]): readonly string[] => names.map((name) => `test/${folder}/${name}`);
@@ -45,7 +51,11 @@ export const RULES: readonly Rule[] = [
   { units: below('conformance', 'workflows/review/versions.', 'mutation/code/stale.'), uses: CODE },
 
   // The start page, the stories and the tours show every protocol.
-  { units: below('conformance/explorer', 'controls.', 'logs.', 'playground.', 'review-links.'), uses: ['page'], picksByName: true },
+  {
+    units: below('conformance/explorer', 'controls.', 'logs.', 'page.', 'playground.', 'review-links.'),
+    uses: ['page'],
+    picksByName: true,
+  },
   { units: ['test/conformance/explorer/'], uses: [...PROTOCOLS, 'page'] },
 
   // These start servers from dist/, or from the projects that `init` writes.
@@ -55,9 +65,11 @@ export const RULES: readonly Rule[] = [
   { units: ['test/docs/other-languages.'], uses: ['manual'] },
 
   { units: PROTOCOLS.flatMap((name) => [`test/src/${name}/`, `test/spec/${name}/`]), uses: [], picksByName: true },
+  { units: ['test/spec/apalache.'], uses: PROTOCOLS.map((name) => `spec/${name}` as const), runsOnlyImports: true },
   { units: ['test/spec/'], uses: CODE },
   { units: ['test/src/replica/'], uses: [] },
-  { units: ['test/scripts/ci/'], uses: [], picksByName: true },
-  { units: ['test/conformance/cli/review.'], uses: [], picksByName: true },
+  { units: ['test/scripts/ci/'], uses: [], runsOnlyImports: true },
+  { units: below('conformance', 'cli/review.', 'mutation/code/shadows.'), uses: [], picksByName: true },
+  { units: below('conformance', 'checker/compile/outline.', 'checker/syntax/', 'workflows/tla-to-ts/'), uses: [], runsOnlyImports: true },
   { units: below('conformance', 'checker/', 'cli/', 'engines/', 'mutation/', 'runner/', 'support/', 'traces/', 'workflows/'), uses: [] },
 ];

@@ -15,6 +15,8 @@ export function describeTools(env: NodeJS.ProcessEnv): Readonly<Record<string, s
     return status === 0 ? `${stdout}${stderr}`.trim() : 'missing';
   };
   const digest = (file: string): string => (existsSync(file) ? sha256(readFileSync(file)) : 'missing');
+  // test/conformance/engines/real.ts looks in the same places.
+  const browsers = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome', '/snap/bin/chromium'];
   const pythons = [env.PYTHON ?? 'python3', '/usr/bin/python3'];
   return {
     host: `${process.platform} ${process.arch}, ${availableParallelism()} processors, user ${process.getuid?.()}`,
@@ -29,7 +31,7 @@ export function describeTools(env: NodeJS.ProcessEnv): Readonly<Record<string, s
     pytest: output('pytest', '--version'),
     redis: ['redis-server', 'redis-cli', 'redis-benchmark'].map((program) => output(program, '--version')).join(', '),
     'redis-py': pythons.map((python) => output(python, '-c', 'import redis; print(redis.__version__)')).join(', '),
-    chromium: output(env.CHROMIUM_PATH || 'chromium', '--version'),
+    chromium: output(env.CHROMIUM_PATH || (browsers.find((path) => existsSync(path)) ?? 'chromium'), '--version'),
     unshare: output('unshare', '--map-root-user', '--net', '--pid', '--mount-proc', '--kill-child', 'true'),
     tlc: digest(env.TLA2TOOLS_JAR ?? ''),
     apalache: digest(join(env.APALACHE_HOME ?? '', 'lib/apalache.jar')),

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { type Checkout, readCheckout } from '../../../scripts/ci/checkout.ts';
 import { digestsOf, STEPS } from '../../../scripts/ci/digests.ts';
 import { areaOf, Inputs } from '../../../scripts/ci/inputs.ts';
-import { AREAS, PROTOCOLS, RULES } from '../../../scripts/ci/rules.ts';
+import { AREAS, type Area, PROTOCOLS, RULES } from '../../../scripts/ci/rules.ts';
 import { VARIABLES } from '../../../scripts/ci/tools.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -19,7 +19,8 @@ function edited(texts: Readonly<Record<string, string>>): Checkout {
 describe('the rules', () => {
   it('every area contains a file, and every rule matches a check', () => {
     const areas = new Set(paths.map(areaOf));
-    expect(AREAS.map(([area]) => area).filter((area) => !areas.has(area))).toEqual([]);
+    const hasFiles = (area: Area): boolean => areas.has(area) || PROTOCOLS.some((name) => name === area && areas.has(`spec/${name}`));
+    expect(AREAS.map(([area]) => area).filter((area) => !hasFiles(area))).toEqual([]);
     const ofProtocol = new RegExp(`^test/(src|spec)/(${PROTOCOLS.join('|')})/$`);
     const units = [...STEPS, ...paths.filter((path) => path.endsWith('.slow.test.ts'))];
     const starts = RULES.flatMap((rule) => rule.units).filter((start) => !ofProtocol.test(start));
