@@ -193,14 +193,12 @@ export class Audit {
   private repeat(generate: () => void, take: (instance: number) => void): true {
     const { program } = this;
     const { sink } = program.state;
-    const counts = program.guardCounts?.slice();
     program.setSink(new Repeater(take));
     try {
-      program.model.run.aside(generate);
+      program.uncounted(() => program.model.run.aside(generate));
       return true;
     } finally {
       program.setSink(sink);
-      if (counts !== undefined) program.guardCounts?.set(counts);
     }
   }
 }

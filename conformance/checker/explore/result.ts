@@ -109,6 +109,7 @@ export function mergeCoverage(runs: readonly (readonly ActionCoverage[])[]): rea
     return {
       name: a.name,
       fired: a.fired + b.fired,
+      ...((a.lowerBounds ?? b.lowerBounds) && { lowerBounds: true }),
       guards: mergedBy([...a.guards, ...b.guards], (guard) => `${placeOf(guard)} ${guard.kind}`, sum),
       ...(all.length === 0 ? {} : { alternatives: mergedBy(all, placeOf, (p, q) => ({ ...q, fired: p.fired + q.fired })) }),
     };
@@ -196,8 +197,11 @@ export function wantsCoverage(flags: CoverageFlags): boolean {
   return flags.coverage === true || demandOf(flags) !== false;
 }
 
-/** The coverage to collect for these flags. `--coverage` prints a table, so it collects everything. */
-export function countedFor(flags: CoverageFlags & { readonly report?: string }): Counted {
+/**
+ * The coverage to collect for these flags. `--coverage` prints a table, so it collects everything.
+ * @param required what to collect if only `--require-coverage` asks for coverage
+ */
+export function countedFor(flags: CoverageFlags & { readonly report?: string }, required: Counted = true): Counted {
   if (flags.coverage === true || demandOf(flags) === 'decisive') return 'decisive';
-  return wantsCoverage(flags) || flags.report !== undefined;
+  return flags.report !== undefined || (wantsCoverage(flags) && required);
 }

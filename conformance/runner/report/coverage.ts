@@ -31,7 +31,12 @@ export function coverageTable(actions: readonly ActionCoverage[], name: string |
     const text = r.head ? `${r.cells[0]}  ${r.cells[1]}` : line(r.cells);
     return r.mark === '' ? text : colors.yellow(`${text.trimEnd()}  ${r.mark}`);
   });
-  return [colors.bold(line(title).trimEnd()), ...lines, coverageLine(actions, name, colors)].join('\n');
+  return [colors.bold(line(title).trimEnd()), ...lines, ...boundsNote(actions), coverageLine(actions, name, colors)].join('\n');
+}
+
+/** The sentence that a table needs if its counts are not exact. */
+export function boundsNote(actions: readonly ActionCoverage[]): readonly string[] {
+  return actions.some((a) => a.lowerBounds) ? ['Counts above 0 are only lower bounds. For exact counts, add --coverage.'] : [];
 }
 
 function rowsOf(action: ActionCoverage): readonly Row[] {

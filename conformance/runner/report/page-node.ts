@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { type ActionCoverage, deadAlternatives, summarizeCoverage } from '../../checker/index.ts';
 import { counted, duration, groupBy, grouped, htmlText, markdownText, truncate } from '../../support/index.ts';
 import { colorsFor } from './colors.ts';
-import { coverageLine, type ProtocolCoverage } from './coverage.ts';
+import { boundsNote, coverageLine, type ProtocolCoverage } from './coverage.ts';
 import {
   type ActionsExhibit,
   type Exhibits,
@@ -110,7 +110,7 @@ function guards({ protocol, full, actions }: ProtocolCoverage): Html {
   const head = html`<th scope="col">action, guard</th><th scope="col" class="n">true</th><th scope="col" class="n">false</th><th scope="col">never seen</th>`;
   const summary = coverageLine(actions, protocol, colorsFor(false));
   return html`<details${full ? NOTHING : html` open`}><summary class="${full ? 'good' : 'open'}">${summary}</summary>
-${table(`Guards of ${protocol}`, head, actions.map(guardRows))}</details>\n`;
+${table(`Guards of ${protocol}`, head, actions.map(guardRows))}${boundsNote(actions).join('')}</details>\n`;
 }
 
 function guardRows(action: ActionCoverage): Html {

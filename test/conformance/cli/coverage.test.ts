@@ -186,6 +186,17 @@ describe('conform', () => {
     expect((await run('--require-coverage', '--model', 'two')).code).toBe(21);
   });
 
+  it('`conform --require-coverage` says that its counts are lower bounds, unless another option makes them exact', async () => {
+    const required = ['--require-coverage', '--model', 'two'];
+    expect((await run(...required)).out).toMatch(/Max > 0 +1 +0 {2}never false\n.*Counts above 0 are only lower bounds/s);
+    const up = async (...more: readonly string[]) => JSON.parse((await run(...required, '--json', ...more)).out).coverage[0].actions[0];
+    expect(await up()).toMatchObject({ lowerBounds: true, guards: [{ true: 1 }, {}] });
+    for (const exact of [['--coverage'], ['--require-decisive'], ['--report', 'report']]) {
+      const action = await up(...exact);
+      expect([action.lowerBounds, action.guards[0].true]).toEqual([undefined, 3]);
+    }
+  });
+
   it('`conform --mode simulate --coverage` includes the coverage of its random runs in the JSON output', async () => {
     const walked = await run('--coverage', '--mode', 'simulate', '--walks', '3', '--seed', '1', '--json', '--model', 'two');
     expect(JSON.parse(walked.out).coverage[0].full).toBe(false);

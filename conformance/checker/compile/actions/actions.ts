@@ -181,10 +181,15 @@ export class ActionCompiler {
     ctx.block.out.enclose(this.found === undefined ? '{' : `if (!${this.found}) {`, inner);
   }
 
+  /** Whether the step cache may record parts separately. It must not within a counted guard, which a skipped part would make false. */
+  private hasParts(ctx: Ctx): boolean {
+    return this.steps && isRecorded(this.g, ctx) && ctx.path?.whole !== true;
+  }
+
   /** A disjunct, or the body of `\E`. The cache of steps may record a large one apart from the others. */
   private alternative(x: X, ctx: Ctx, f: (ctx: Ctx) => void): void {
     const { g } = this;
-    const isLarge = this.steps && isRecorded(g, ctx) && g.weights.of(x) >= g.thresholds.splitAlternative && g.analysis.hasPrime(x);
+    const isLarge = this.hasParts(ctx) && g.weights.of(x) >= g.thresholds.splitAlternative && g.analysis.hasPrime(x);
     if (!isLarge) return f(ctx);
     const part = g.tmpJs(ctx, `W.alternative(${g.cache?.site()})`);
     const inner = g.branch(ctx);
@@ -466,7 +471,7 @@ export class ActionCompiler {
     };
     // Guard coverage must see every element.
     const formula = this.counters === undefined ? x.body : undefined;
-    forEachBinding(this.g, x.bounds, ctx, each, { formula, isOfSteps: this.steps && isRecorded(this.g, ctx) });
+    forEachBinding(this.g, x.bounds, ctx, each, { formula, isOfSteps: this.hasParts(ctx) });
     if (!reached) this.empty(x, ctx, rest);
   }
 

@@ -24,9 +24,9 @@ export type Decides = 'alone' | 'error' | 'never';
 
 /**
  * Which coverage to collect. `true` counts how often each guard was true and false. `'decisive'` also finds whether a guard was ever the
- * only false one, which takes about twice as long.
+ * only false one, which takes about twice as long. `'outcomes'` only finds whether each count is above zero, so the step cache can stay on.
  */
-export type Counted = boolean | 'decisive';
+export type Counted = boolean | 'decisive' | 'outcomes';
 
 /** The coverage of one guard. It is plain data, so it can be sent to another thread. */
 export interface GuardCoverage {
@@ -62,6 +62,8 @@ export interface ActionCoverage {
   readonly guards: readonly GuardCoverage[];
   /** Absent if the action has none. */
   readonly alternatives?: readonly AlternativeCoverage[];
+  /** Present if the action's counts are only lower bounds. A count of zero is still exact. */
+  readonly lowerBounds?: true;
 }
 
 const DIRECT: GuardPath = { calls: [], whole: false };
@@ -91,14 +93,14 @@ export class GuardTable {
   private readonly actions: Map<string, ActionEntry> = new Map();
   private readonly common: Counting;
   private readonly g: Gen;
-  private readonly decisive: boolean;
+  readonly counted: Counted;
   private readonly slot: number;
   private size = 0;
   /** The counts so far, which the generated code increments. */
   counts: Float64Array = new Float64Array(0);
 
-  constructor(g: Gen, decisive: boolean) {
-    this.decisive = decisive;
+  constructor(g: Gen, counted: Counted) {
+    this.counted = counted;
     this.slot = g.link.refs.length;
     this.g = g;
     this.common = counting(g, g.ref('G', undefined), () => this.counts);
@@ -112,7 +114,7 @@ export class GuardTable {
       this.actions.set(name, known);
     }
     const { guards, fired, alternatives, roots } = known;
-    const repeatable = this.decisive && !this.g.analysis.shows(root);
+    const repeatable = this.counted === 'decisive' && !this.g.analysis.shows(root);
     const step = (out: Out, write: () => void): void => countStep(this.common, fired, out, write);
     const alternative: ActionCounters['alternative'] = (x, ctx, write) => {
       const { calls, whole } = ctx.path ?? DIRECT;
@@ -153,7 +155,9 @@ export class GuardTable {
 
   /** Converts counts to a coverage report. */
   read(counts: Float64Array): readonly ActionCoverage[] {
-    const count = (i: number): number => counts[i] ?? 0;
+    // The step cache skips some evaluations and repeats others, so a count only shows that the outcome occurred.
+    const isExact = this.counted !== 'outcomes';
+    const count = (i: number): number => Math.min(counts[i] ?? 0, isExact ? Infinity : 1);
     const listed = ({ alternatives, roots }: ActionEntry): Pick<ActionCoverage, 'alternatives'> => {
       // A single root is the action itself.
       const own = [...alternatives].flatMap(([key, place]) => (roots.size === 1 && roots.has(key) ? [] : [place])).sort(inText);
@@ -162,6 +166,7 @@ export class GuardTable {
     return [...this.actions].map(([name, action]) => ({
       name,
       fired: count(action.fired),
+      ...(isExact ? {} : { lowerBounds: true }),
       ...listed(action),
       guards: [...action.guards.values()].sort(inText).map((e) => ({
         ...described(e),

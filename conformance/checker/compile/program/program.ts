@@ -84,6 +84,8 @@ export interface Program {
   position(): Loc | undefined;
   /** The guard counts so far, or undefined if guards are not counted. Their order is the same in every thread, so they can be copied or restored. */
   readonly guardCounts: Float64Array | undefined;
+  /** Generates states without changing the coverage. */
+  uncounted(generate: () => void): void;
   /** The coverage of the guards, from the counts so far or from these; undefined unless guards are counted. */
   coverage(counts?: Float64Array): readonly ActionCoverage[] | undefined;
 }
@@ -119,7 +121,7 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   g.link.globals.line(`var W = ${g.ref('W', cache)};`);
   valuesCode(g);
   initCode(g);
-  const guards = options.coverage ? new GuardTable(g, options.coverage === 'decisive') : undefined;
+  const guards = options.coverage ? new GuardTable(g, options.coverage) : undefined;
   const instances = nextCode(g, guards, options.isWanted);
   const predicates = (items: readonly Named[], prefix: string, mode: Mode): void =>
     items.forEach((p, i) => parts.set(`${prefix}${i}`, predicate(g, p.x, mode)));
@@ -182,8 +184,22 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
     constant: (x) => g.constantOf(x),
     position: () => g.link.locs[api.position()],
     guardCounts: guards?.counts,
+    uncounted: (generate) => uncounted(guards, cache, generate),
     coverage: (counts) => guards?.read(counts ?? guards.counts),
   };
+}
+
+function uncounted(guards: GuardTable | undefined, cache: StepCache, generate: () => void): void {
+  if (guards === undefined) return generate();
+  const counts = guards.counts.slice();
+  // A step that is recorded now would never be counted, because later it is only replayed.
+  cache.isReadOnly = true;
+  try {
+    generate();
+  } finally {
+    cache.isReadOnly = false;
+    guards.counts.set(counts);
+  }
 }
 
 /** Sets the program's current state to these values. */
@@ -336,9 +352,9 @@ function nextCode(g: Gen, guards: GuardTable | undefined, isWanted: ProgramOptio
   return instances;
 }
 
-/** Whether the steps of an action may be replayed, which requires that it has no visible effects and no coverage counters. */
+/** Whether the steps of an action may be replayed, which requires that it has no visible effects and no exact coverage counts. */
 function isCached(g: Gen, action: X, guards: GuardTable | undefined): boolean {
-  return g.cache !== undefined && guards === undefined && !g.analysis.shows(action);
+  return g.cache !== undefined && (guards === undefined || guards.counted === 'outcomes') && !g.analysis.shows(action);
 }
 
 function sameSyms(a: ActionInstance, b: ActionInstance): boolean {

@@ -59,6 +59,8 @@ interface Instance {
 
 export class StepCache {
   readonly trees: DecisionTrees;
+  /** While this is set, an action that misses the cache runs without being recorded. */
+  isReadOnly = false;
   private readonly heap: Heap;
   private readonly buffers: Buffers;
   private readonly ignored: readonly Ignored[];
@@ -207,6 +209,7 @@ export class StepCache {
   private find(instance: Instance, credit: Credit, root: number, key: number, level: number): number {
     if (credit.isPaused()) return this.uncached(instance);
     const found = this.trees.find(root, key);
+    if (found === MISS && this.isReadOnly) return UNCACHED;
     if (found < DISABLED) return this.charge(instance, credit, found, found === MISS ? this.record(instance, root, key, level) : found);
     credit.earn(found === DISABLED ? GUARD_GAIN : STEP_GAIN);
     return found;
