@@ -1,5 +1,5 @@
 /** `npm run nightly` leaves no slow check out, never counts a failure or a missing tool as a pass, and keeps the evidence of a failure. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -27,6 +27,11 @@ describe('the list of checks', () => {
 
   it('the nightly run checks every TLA+ model that manifest.json marks with the size "default" or "large", or as simulation-only', () => {
     expect(namesOf('check')).toEqual([...models(['default', 'large']), ...[...walkModels(), ...guidedModels()].map(({ name }) => name)]);
+  });
+
+  it('each folder with a simulation-only model also has a slow test that simulates its models', () => {
+    const files = [...walkModels(), ...guidedModels()].map(({ spec }) => `../spec/${spec.split('/')[1]}/walks.slow.test.ts`);
+    expect(files.filter((file) => !existsSync(new URL(file, import.meta.url)))).toEqual([]);
   });
 
   it('the nightly run rechecks every expected result in the manifests with TLC or Apalache', () => {
