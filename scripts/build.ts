@@ -5,11 +5,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { BUILD_RECORD, BUILT } from '../conformance/support/inputs.ts';
 import { bundle, declarations, mainModule, readSources, smallScript } from './build/bundle.ts';
+import { buildRecord } from './build/digests.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-/** The folders of `dist/` that contain only this script's output. */
-const OWN = ['src', 'conformance', 'chunks'];
 
 type Files = ReadonlyMap<string, string | Uint8Array>;
 
@@ -21,21 +21,19 @@ function filesBelow(folder: string): readonly string[] {
     .map((entry) => relative(join(root, 'dist'), join(entry.parentPath, entry.name)).replaceAll('\\', '/'));
 }
 
-/**
- * Syncs `dist/` with these files. Only changed files are replaced, and atomically, because the program may be running. Stale files are removed, because they
- * could hide a broken import. @returns the number of files written or removed
- */
+/** Replaces a file only if it has changed, and atomically, because the program may be running. @returns whether it had changed */
+function replace(path: string, content: string | Uint8Array): boolean {
+  if (existsSync(path) && readFileSync(path).equals(Buffer.from(content))) return false;
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(`${path}.${process.pid}`, content);
+  renameSync(`${path}.${process.pid}`, path);
+  return true;
+}
+
+/** Syncs `dist/` with these files. Stale files are removed, because they could hide a broken import. @returns the number of files written or removed */
 function update(files: Files): number {
-  let changed = 0;
-  for (const [name, content] of files) {
-    const path = join(root, 'dist', name);
-    if (existsSync(path) && readFileSync(path).equals(Buffer.from(content))) continue;
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(`${path}.${process.pid}`, content);
-    renameSync(`${path}.${process.pid}`, path);
-    changed += 1;
-  }
-  for (const name of OWN.flatMap(filesBelow)) {
+  let changed = [...files].filter(([name, content]) => replace(join(root, 'dist', name), content)).length;
+  for (const name of BUILT.flatMap(filesBelow)) {
     if (files.has(name)) continue;
     rmSync(join(root, 'dist', name));
     changed += 1;
@@ -53,5 +51,6 @@ const files = new Map([
   ['conformance/cli/small.cjs', await smallScript(root, sources.packages)] as const,
 ]);
 const changed = update(files);
+replace(join(root, BUILD_RECORD), JSON.stringify(buildRecord(root, sources.modules)));
 // Use stderr, because stdout belongs to the command that runs next.
 if (changed > 0) console.error(`built dist/ in ${((performance.now() - start) / 1000).toFixed(1)} s`);

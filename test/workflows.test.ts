@@ -188,7 +188,9 @@ describe('the engines', () => {
 
   it('the cache key for TLC and Apalache is the hash of the file that pins their versions', () => {
     const keys = jobs.flatMap(([, job]) =>
-      job.steps.flatMap(({ uses, with: options }) => (uses?.startsWith('actions/cache@') ? [String(options?.key)] : [])),
+      job.steps.flatMap(({ uses, with: options }) =>
+        uses?.startsWith('actions/cache@') && String(options?.path).includes('LOCKSTEP_ENGINES') ? [String(options?.key)] : [],
+      ),
     );
     expect(keys.length).toBeGreaterThan(0);
     for (const key of keys) {

@@ -193,6 +193,8 @@ export interface Answer {
   /** Set by the embedded engine once a search has started. */
   readonly search?: SearchDetails;
   readonly warnings?: readonly string[];
+  /** Set if the answer came from `--cache`. */
+  readonly cached?: true;
   /** The exit code of the engine itself, which may differ from ours for the same verdict (docs/adr/0005). */
   readonly exit?: number;
 }

@@ -14,6 +14,7 @@ export {
   usualModels,
   type Watcher,
 } from './code/select-node.ts';
+export { codeInputs, escapeIn } from './code/self-contained-node.ts';
 export {
   type BindingName,
   type Compiler,

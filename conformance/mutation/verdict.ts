@@ -58,6 +58,8 @@ export interface MutantReport {
   readonly reason?: string | undefined;
   /** The modules of the mutant cannot be loaded. */
   readonly unloadable?: true;
+  /** Set if the verdict rests on a result from `--cache`. */
+  readonly cached?: true | undefined;
 }
 
 /**

@@ -35,6 +35,7 @@ export {
 export { type ConfigModel, type Counts, configModel, type Expected, expectedResult } from './project/config-model.ts';
 export { BINDING_FILES, bindingFileIn, isInLockstep, isUserProject, packageRoot, typedPath } from './project/folder.ts';
 export { modelsBelow } from './project/folder-models.ts';
+export { loadInputs, modelInputs, readsData } from './project/inputs.ts';
 export {
   entriesOf,
   isTrue,
@@ -48,6 +49,7 @@ export {
   textOf,
   textsOf,
 } from './project/manifest.ts';
+export { loadSharedModel } from './project/modules.ts';
 export { isChanged, type TranslatedFile, translateFile, writeTranslation } from './project/pluscal.ts';
 export { hostedExplorer } from './project/settings.ts';
 export {
@@ -73,6 +75,7 @@ export { type Replayed, Session } from './replay/session-node.ts';
 export { type Colors, colorsFor } from './report/colors.ts';
 export { coverageLine, coverageTable, type ProtocolCoverage, protocolCoverage, protocolTable } from './report/coverage.ts';
 export {
+  cachedText,
   coverageFinding,
   type Exhibits,
   type Finding,

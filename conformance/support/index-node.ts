@@ -1,4 +1,5 @@
 /** The exports of this folder that need Node. */
+export { type CacheEntry, ResultCache } from './cache.ts';
 export { lockstepCommand, lockstepCommandIn, shellLine, withPlainCommands } from './command-line.ts';
 export {
   checkFolder,
@@ -13,6 +14,7 @@ export {
   writeWhole,
 } from './files.ts';
 export { git } from './git.ts';
+export { BUILT, buildInputs, distDigest, type Inputs, inputsOf } from './inputs.ts';
 export { packageOf } from './package.ts';
 export type { JobContext } from './pool/messages.ts';
 export { answerOf, type Ending, POLL_MS, type PoolOptions, PoolWorker, runInPool } from './pool/pool.ts';

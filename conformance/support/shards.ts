@@ -64,7 +64,7 @@ export function randomShare(
 }
 
 /** The options with a value that may differ between machines. */
-const PER_MACHINE = /^--(shard|reporter|report|workers)(=|$)/;
+const PER_MACHINE = /^--(shard|reporter|report|workers|cache)(=|$)/;
 
 function common(argv: readonly string[]): readonly string[] {
   return argv.filter(
@@ -75,8 +75,7 @@ function common(argv: readonly string[]): readonly string[] {
 
 /** Saves this machine's result. @returns the path of the file @throws TlaError `usage` if the file cannot be written */
 export function writeShare(cwd: string, argv: readonly string[], shard: Shard, found: unknown): string {
-  const text = JSON.stringify(found, (_, value: unknown) => (value instanceof Map ? { map: [...value] } : value));
-  const kept: SavedShare = { format: FORMAT, version: packageOf().version, argv: common(argv), shard, found: text };
+  const kept: SavedShare = { format: FORMAT, version: packageOf().version, argv: common(argv), shard, found: toJson(found) };
   const run = createHash('sha256').update(JSON.stringify(kept.argv)).digest('hex').slice(0, 8);
   const file = join(SHARDS, `${argv[0]}-${run}-${shard.index}-of-${shard.count}.json`);
   makeFolder(cwd, SHARDS);
@@ -120,9 +119,16 @@ function keptIn(file: string, text: string): SavedShare {
 
 /** Parses the result in each share. */
 export function foundIn<T>([first, ...others]: Shares): readonly [T, ...T[]] {
-  const revived = (_: string, value: { readonly map?: Iterable<readonly [string, unknown]> } | null): unknown =>
-    typeof value === 'object' && value?.map !== undefined && Object.hasOwn(value, 'map') && Object.keys(value).length === 1
-      ? new Map(value.map)
-      : value;
-  return [JSON.parse(first.found, revived), ...others.map(({ found }) => JSON.parse(found, revived))];
+  return [fromJson<T>(first.found), ...others.map(({ found }) => fromJson<T>(found))];
+}
+
+/** Like `JSON.stringify`, for data with maps. */
+export function toJson(data: unknown): string {
+  return JSON.stringify(data, (_, value: unknown) => (value instanceof Map ? { map: [...value] } : value));
+}
+
+export function fromJson<T>(text: string): T {
+  return JSON.parse(text, (_, value: { readonly map?: Iterable<readonly [string, unknown]> } | null): unknown =>
+    typeof value === 'object' && Array.isArray(value?.map) && Object.keys(value).length === 1 ? new Map(value.map) : value,
+  );
 }

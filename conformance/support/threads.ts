@@ -81,12 +81,17 @@ export function stackOverflow(error: unknown): boolean {
  */
 const IS_BUILT = 'LOCKSTEP_BUILT';
 
+/** Whether `dist/` is the code that runs, or is known to be up to date. */
+export function isBuilt(): boolean {
+  return !import.meta.url.endsWith('.ts') || process.env[IS_BUILT] !== undefined;
+}
+
 /** Returns the built module for a source file, or `undefined` if the build may be missing or stale. */
 function compiled(source: URL): URL | undefined {
   const module = source.href.replace(/\.ts$/, '.js');
   if (!import.meta.url.endsWith('.ts')) return new URL(module);
   const root = new URL('../../', import.meta.url).href;
-  return process.env[IS_BUILT] === undefined ? undefined : new URL(module.replace(root, `${root}dist/`));
+  return isBuilt() ? new URL(module.replace(root, `${root}dist/`)) : undefined;
 }
 
 /** Returns the URL from which a thread loads a module of this package. @param source as for `nodeArgs` */

@@ -1,8 +1,8 @@
 /** The commands and test helpers that combine the other folders. */
 export { claim, MAX_LISTED_MODELS, total, wordOf } from './conform/claim.ts';
 export { conformReport } from './conform/findings.ts';
-export { compareAll, longestFirst, type Observer, replayAll, replayJobCount } from './conform/jobs.ts';
-export { catalogueFor, isOwnModel } from './conform/load.ts';
+export { cacheEntries, compareAll, longestFirst, type Observer, replayAll, replayJobCount } from './conform/jobs.ts';
+export { catalogueFor, isBindingPath, isOwnModel } from './conform/load.ts';
 export {
   byModel,
   type ConformReport,
@@ -17,7 +17,6 @@ export {
   type TraceReport,
   violationOf,
 } from './conform/model-report.ts';
-export { loadSharedModel } from './conform/modules.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
 export { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from './crosscheck/models-node.ts';
 export { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from './crosscheck/run.ts';

@@ -8,6 +8,7 @@ import {
   briefText,
   type ConfigModel,
   countsOf,
+  loadSharedModel,
   type Place,
   type Problem,
   placeAt,
@@ -17,14 +18,13 @@ import {
   wrongCounts,
   wrongVerdict,
 } from '../../runner/index-node.ts';
-import { type JobContext, shellLine } from '../../support/index-node.ts';
-import { loadSharedModel } from '../../workflows/index.ts';
+import { type JobContext, ResultCache, shellLine } from '../../support/index-node.ts';
 import { answerDocument } from '../print/check.ts';
 import { checkReport } from '../print/check-findings.ts';
 import type { Row } from '../print/check-folder.ts';
 import { EXIT } from '../shared/host.ts';
 import { vacuityOfModel } from './check-folder-vacuity.ts';
-import { type CheckFlags, embeddedTask, type Task } from './check-task.ts';
+import { type CheckFlags, embeddedTask, type Task, taskInputs } from './check-task.ts';
 
 export interface Job {
   readonly cwd: string;
@@ -32,6 +32,8 @@ export interface Job {
   readonly flags: CheckFlags;
   /** The arguments of `lockstep` that check only this model. */
   readonly argv: readonly string[];
+  /** The folder of `--cache`. */
+  readonly cache?: string | undefined;
 }
 
 /** A model that is known to have fewer states is checked faster without learning a layout for them. */
@@ -42,6 +44,10 @@ export async function work(job: Job, { progress }: JobContext<number>): Promise<
   try {
     const task = await embeddedTask({ io: { cwd }, argv }, model.spec, { ...flags, config: model.config }, loadSharedModel);
     refuseImpossible(model.expectation, task.subject, model.loc);
+    let notCached: string | undefined;
+    const cache = job.cache === undefined ? undefined : new ResultCache(cwd, job.cache, (why) => (notCached = why));
+    const entry = cache?.entry<Row>(['check folder', model, argv], ...taskInputs(cwd, task));
+    if (entry?.found !== undefined) return entry.found;
     const answer = await task.engine.check({
       ...task.question,
       // Only a model that holds gets vacuity warnings.
@@ -49,7 +55,9 @@ export async function work(job: Job, { progress }: JobContext<number>): Promise<
       ...((model.counts.distinct ?? FEW_STATES) < FEW_STATES && { layout: 'plain' }),
       onProgress: ({ distinct }) => progress(() => distinct),
     });
-    return rowOf(job, task, answer);
+    const row = rowOf(job, task, answer);
+    if (row.status === 'passed') entry?.keep(row);
+    return { ...row, notCached };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     const advice = `. The module ${basename(model.spec, '.tla')} is a guess; to use another one, add the comment \\* module: NAME`;

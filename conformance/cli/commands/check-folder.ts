@@ -14,6 +14,7 @@ import {
   isFolder,
   OPTIMIZE_LATER_STILL,
   type PoolWorker,
+  type ResultCache,
   runInPool,
   type Shares,
   shareOf,
@@ -42,7 +43,18 @@ const FOR_EACH_MODEL: readonly string[] = [
   'audit',
 ];
 /** The options that apply to the run as a whole. All other options are refused. */
-const FOR_THE_RUN: readonly string[] = ['workers', 'memory', 'timeLimit', 'include', 'shard', 'json', 'reporter', 'report', 'quiet'];
+const FOR_THE_RUN: readonly string[] = [
+  'workers',
+  'memory',
+  'timeLimit',
+  'include',
+  'cache',
+  'shard',
+  'json',
+  'reporter',
+  'report',
+  'quiet',
+];
 
 /** Without a limit, an infinite model would keep the models behind it from ever starting. */
 const DEFAULT_SECONDS = 600;
@@ -54,7 +66,7 @@ interface Share {
 }
 
 /** @returns the exit code @throws TlaError `usage` */
-export async function checkAll(host: Host, folder: string, flags: CheckFlags, command: Command): Promise<number> {
+export async function checkAll(host: Host, folder: string, flags: CheckFlags, command: Command, cache?: ResultCache): Promise<number> {
   const { cwd } = host.io;
   const seconds = stopwatch();
   const given = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
@@ -65,9 +77,10 @@ export async function checkAll(host: Host, folder: string, flags: CheckFlags, co
   const leftOut = models.flatMap((model) =>
     model.mark === undefined || isWanted(model) ? [] : [{ config: model.config, mark: model.mark }],
   );
-  const jobs = shareOf(wanted, flags.shard).map(jobMaker(cwd, given, command.opts()));
+  const jobs = shareOf(wanted, flags.shard).map(jobMaker(cwd, given, command.opts(), flags.cache));
   const threads = given.some(({ long }) => long === '--workers') ? flags.workers : availableParallelism();
   const checked = await runJobs(host, jobs, threads, flags);
+  for (const { notCached } of checked) if (notCached !== undefined) cache?.note(notCached);
   const rows = sorted([...checked, ...shareOf(unusable, flags.shard).map(({ config, error }) => errorRow(config, error))]);
   const run: FolderRun = {
     folder,
@@ -111,7 +124,12 @@ function cost({ counts: { generated }, mark }: ConfigModel): number {
   return generated < 100_000 ? 0 : generated;
 }
 
-function jobMaker(cwd: string, given: readonly Option[], values: Readonly<Record<string, unknown>>): (model: ConfigModel) => Job {
+function jobMaker(
+  cwd: string,
+  given: readonly Option[],
+  values: Readonly<Record<string, unknown>>,
+  cache?: string,
+): (model: ConfigModel) => Job {
   const passed = given.filter((option) => FOR_EACH_MODEL.includes(option.attributeName()));
   const words = passed.flatMap((option) => {
     const { long = '', required } = option;
@@ -121,7 +139,7 @@ function jobMaker(cwd: string, given: readonly Option[], values: Readonly<Record
   const defaults: CheckFlags = { engine: 'embedded', workers: 1, deadlock: true, seed: 0 };
   const flags = { ...defaults, ...Object.fromEntries(passed.map((option) => [option.attributeName(), values[option.attributeName()]])) };
   const typed = (path: string): string => (path.startsWith('-') ? `./${path}` : path);
-  return (model) => ({ cwd, model, flags, argv: ['check', typed(model.spec), '--config', typed(model.config), ...words] });
+  return (model) => ({ cwd, model, flags, cache, argv: ['check', typed(model.spec), '--config', typed(model.config), ...words] });
 }
 
 async function runJobs({ io }: Host, jobs: readonly Job[], threads: number, flags: CheckFlags): Promise<readonly Row[]> {

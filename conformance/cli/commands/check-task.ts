@@ -5,9 +5,9 @@ import { type AuditMode, countedFor, joinsStates, type Model, usageError, usesCh
 import type { ByName, Engine, EngineName, Question } from '../../engines/index.ts';
 import { allowEffects, embeddedEngine, type ModelLoader, makeModel, whyAlone, whyInMemory, whyInOrder } from '../../engines/index-node.ts';
 import { type Parts, refuseMisspelledOverrides, type Subject, subjectOf } from '../../runner/index.ts';
-import { findModel, recordedStates, type SpecFiles, type SpecOptions } from '../../runner/index-node.ts';
+import { findModel, modelInputs, recordedStates, type SpecFiles, type SpecOptions } from '../../runner/index-node.ts';
 import { DEPTH } from '../../support/index.ts';
-import { checkWritable, randomShare, type Shard, shellLine } from '../../support/index-node.ts';
+import { buildInputs, checkWritable, type Inputs, inputsOf, randomShare, type Shard, shellLine } from '../../support/index-node.ts';
 import type { Host } from '../shared/host.ts';
 
 /** The default port of TLC's server. */
@@ -52,6 +52,7 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly requireDecisive?: boolean;
   readonly failOnVacuity?: boolean;
   readonly audit?: AuditMode;
+  readonly cache?: string;
   readonly json?: boolean;
   readonly wholeStates?: boolean;
   readonly quiet?: boolean;
@@ -115,6 +116,7 @@ export function refuseOptions(flags: CheckFlags): void {
     own('--checkpoint', checkpoint !== undefined),
     own('--resume', flags.resume === true),
     own('--shard', flags.shard !== undefined),
+    own('--cache', flags.cache !== undefined),
     own('--audit', flags.audit !== undefined),
     own('--rare', flags.rare !== undefined),
     own('--guided', flags.guided === true),
@@ -182,6 +184,14 @@ export async function embeddedTask(host: Caller, spec: string, flags: CheckFlags
     states: runs === undefined ? recordedStates(io.cwd, files.config.path) : undefined,
     close() {},
   };
+}
+
+/** The inputs of a task of the embedded engine, with its options. */
+export function taskInputs(cwd: string, { question }: Task): readonly Inputs[] {
+  // The libraries count by the modules that were found in them. A search uses the seed only for random choices, which rule out
+  // the cache, and a simulation has its own copy of the seed.
+  const { model, libraries: _, seed: __, ...options } = question;
+  return [buildInputs(cwd), inputsOf(cwd, options), model === undefined ? 'another engine checks the model' : modelInputs(model)];
 }
 
 /** The command line that repeats the run. @param matters whether the result depends on the seed */

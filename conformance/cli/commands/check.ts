@@ -14,6 +14,7 @@ import {
   foundIn,
   isFile,
   isFolder,
+  type ResultCache,
   type Shares,
   shellLine,
   stackOverflow,
@@ -25,6 +26,7 @@ import { expectedNote } from '../print/check-expected.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
 import { pageStyle } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
+import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import {
   auditOption,
@@ -45,7 +47,7 @@ import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { keepShare, shardOption } from '../shared/shards.ts';
 import { withInnerNames } from './check-names.ts';
-import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task, TLC_PORT } from './check-task.ts';
+import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task, TLC_PORT, taskInputs } from './check-task.ts';
 import { refuseTlcOptions } from './tlc-options.ts';
 
 export function registerCheck(program: Command, host: Host): void {
@@ -154,6 +156,7 @@ export function registerCheck(program: Command, host: Host): void {
         'all',
       ]),
     )
+    .addOption(cacheOption())
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
@@ -163,13 +166,15 @@ export function registerCheck(program: Command, host: Host): void {
     .action(async (spec: string, flags: CheckFlags) => {
       // `check Foo` means Foo.tla, even if there is also a folder Foo.
       const isAll = isFolder(host.io.cwd, spec) && !isFile(host.io.cwd, `${spec}.tla`);
-      host.exit(await (isAll ? (await import('./check-folder.ts')).checkAll(host, spec, flags, command) : check(host, spec, flags)));
+      const run = async (cache?: ResultCache): Promise<number> =>
+        isAll ? (await import('./check-folder.ts')).checkAll(host, spec, flags, command, cache) : check(host, spec, flags, cache);
+      host.exit(await withCache(host.io, flags.cache, run));
     });
   refuseTlcOptions(host, command.options);
 }
 
 /** All engines take the same path: build the task, run the engine, and print its answer. */
-async function check(host: Host, spec: string, given: CheckFlags): Promise<number> {
+async function check(host: Host, spec: string, given: CheckFlags, cache: ResultCache | undefined): Promise<number> {
   const { io } = host;
   refuseOptions(given);
   const explorer = hostedExplorer(io.cwd);
@@ -184,7 +189,11 @@ async function check(host: Host, spec: string, given: CheckFlags): Promise<numbe
     // The code for TLC and Apalache is only loaded when it is needed.
     task = own ? await embeddedTask(host, spec, flags) : await (await import('./check-external.ts')).externalTask(host, spec, flags);
     for (const warning of task.warnings ?? []) io.err(`Warning: ${warning}\n`);
-    const answer = await ask(host, task, flags);
+    const entry = cache?.entry<Answer>('check', ...taskInputs(io.cwd, task), ...whyNotCached(given));
+    let hasPrinted = false;
+    const answer = entry?.found ?? (await ask(host, task, flags, () => (hasPrinted = true)));
+    if (hasPrinted) cache?.note(`${task.files.spec.path} prints values`);
+    else if (answer.verdict === 'ok' && answer.cached !== true) entry?.keep(answer);
     // If the embedded engine fails before the search starts, that is an error of the command.
     if (own && answer.search === undefined && answer.error !== undefined) throw answer.error;
     return printAnswer(host, task, answer, flags, await explorerOf(task, answer, flags, explorer));
@@ -206,7 +215,13 @@ async function check(host: Host, spec: string, given: CheckFlags): Promise<numbe
   }
 }
 
-async function ask(host: Host, task: Task, flags: CheckFlags): Promise<Answer> {
+/** The reasons why the options rule out a stored result. */
+function whyNotCached({ simulate, seed, traceOut, checkpoint }: CheckFlags): readonly string[] {
+  if (checkpoint !== undefined || (simulate !== undefined && traceOut !== undefined)) return ['the run writes a checkpoint or behaviours'];
+  return simulate !== undefined && seed === undefined ? [RANDOM_SEED] : [];
+}
+
+async function ask(host: Host, task: Task, flags: CheckFlags, onPrint: () => void): Promise<Answer> {
   const { io } = host;
   const { engine, question } = task;
   const line = progressLine(io, flags.quiet !== true, task.states);
@@ -231,6 +246,7 @@ async function ask(host: Host, task: Task, flags: CheckFlags): Promise<Answer> {
         line.update(progress);
       },
       onPrint(text) {
+        onPrint();
         line.clear();
         if (flags.json === true) io.err(`${text}\n`);
         else io.out(`${text}\n`);

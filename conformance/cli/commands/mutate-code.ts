@@ -6,6 +6,7 @@ import { usageError } from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
 import {
   type Asked,
+  codeInputs,
   type MutationResult,
   protocolTargets,
   type Request,
@@ -34,6 +35,7 @@ export function runCode(cwd: string, kind: 'known' | 'generated', request: Reque
 }
 
 async function runBindingFile(cwd: string, path: string, request: Request, watcher: Watcher): Promise<MutationResult> {
+  const code = request.cache && (await codeInputs(cwd, path));
   const { bindings } = await catalogueFor(path, cwd);
   if (bindings.some(isRaftBinding))
     throw usageError(`${path} uses the Raft kit, which has no model for this command. Run: lockstep conform`);
@@ -49,6 +51,8 @@ async function runBindingFile(cwd: string, path: string, request: Request, watch
     project: { root, entry: basename(file), isMutated: () => true, isPure: false, exportsBindings: true },
     asked: askedOf(native, root, request.model),
     known: {},
+    bounds: native.map((binding) => ({ ...binding, protocol: titleOf(binding) })),
+    code,
     shown: (source: string) => typedPath(realpathSync(cwd), resolve(root, source)),
   };
   const result = await runGenerated([target], request, JUDGE, watcher);

@@ -11,6 +11,7 @@ import { foundIn, inOrder, lockstepCommand, type Shares, shellLine, withAbortSig
 import { pageStyle } from '../print/layout.ts';
 import { generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
 import { statusLine } from '../print/progress.ts';
+import { cacheOption, withCache } from '../shared/cache.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption, percentage, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -18,7 +19,7 @@ import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 import { isBindingFile, runCode } from './mutate-code.ts';
 import { isSpecification, mergeSpecMutation, mutateSpecificationOf, type SpecFlags, specificationOptions } from './mutate-specification.ts';
 
-interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'> {
+interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol' | 'cache'> {
   readonly generated?: boolean;
   readonly specification?: boolean;
   readonly minScore?: number;
@@ -55,21 +56,28 @@ export function registerMutate(program: Command, host: Host): void {
       percentage('--min-score'),
     )
     .option('--workers <n>', 'number of mutants to check in parallel (default: one per CPU core)', positiveInteger('--workers'))
+    .addOption(cacheOption())
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(async (subject: string | undefined, flags: MutateFlags & SpecFlags) => {
-      const target = subject ?? defaultTarget(host.io.cwd, flags);
-      if (flags.specification === true && flags.generated === true)
-        throw usageError('--generated and --specification cannot be used together');
-      if (flags.trustKnown === true && flags.generated !== true) throw usageError('--trust-known needs --generated');
-      if (flags.specification === true || isSpecification(host.io.cwd, target))
-        return host.exit(await mutateSpecificationOf(host, target, flags));
-      const misplaced = forSpecifications.find((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
-      if (misplaced !== undefined) throw usageError(`${misplaced.long} applies only to a specification: name one, or add --specification`);
-      host.exit(await mutateCode(host, target, flags));
-    });
+    .action(
+      async (
+        subject: string | undefined,
+        { cache: folder, ...flags }: Omit<MutateFlags & SpecFlags, 'cache'> & { readonly cache?: string },
+      ) => {
+        const target = subject ?? defaultTarget(host.io.cwd, flags);
+        if (flags.specification === true && flags.generated === true)
+          throw usageError('--generated and --specification cannot be used together');
+        if (flags.trustKnown === true && flags.generated !== true) throw usageError('--trust-known needs --generated');
+        if (flags.specification === true || isSpecification(host.io.cwd, target))
+          return host.exit(await withCache(host.io, folder, (cache) => mutateSpecificationOf(host, target, { ...flags, cache })));
+        const misplaced = forSpecifications.find((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
+        if (misplaced !== undefined)
+          throw usageError(`${misplaced.long} applies only to a specification: name one, or add --specification`);
+        host.exit(await withCache(host.io, folder, (cache) => mutateCode(host, target, flags, cache)));
+      },
+    );
   for (const option of forSpecifications) command.addOption(option);
 }
 
@@ -113,11 +121,11 @@ function defaultTarget(cwd: string, { only }: MutateFlags): string {
   );
 }
 
-async function mutateCode(host: Host, protocol: string, flags: MutateFlags): Promise<number> {
+async function mutateCode(host: Host, protocol: string, flags: MutateFlags, cache: Request['cache']): Promise<number> {
   const kind = kindOf(flags, isBindingFile(protocol));
   // A wrong setting is reported now, because it would otherwise look like a failure of a mutant.
   hostedExplorer(host.io.cwd);
-  const result = await run(host, kind, { ...flags, catalogues, known, protocol }, flags);
+  const result = await run(host, kind, { ...flags, catalogues, known, protocol, cache }, flags);
   const found: Found = { ...result, minScore: flags.minScore, isInterrupted: host.io.interrupted() };
   if (flags.shard !== undefined) keepShare(host, flags.shard, found);
   if (flags.shard !== undefined && found.reports.length === 0 && !host.io.interrupted()) return reportEmptyShare(host, flags.shard);

@@ -39,7 +39,7 @@ export function checkReport(answer: Answer, subject: Subject, options: CheckRepo
     ...searchFindings(suite, answer, subject, options),
     ...coverageFindings(suite, answer, subject, options),
     ...vacuityFindings(suite, answer, subject, options.failOnVacuity === true),
-  ];
+  ].map((finding) => (answer.cached ? { ...finding, cached: answer.cached } : finding));
   const report = { findings, claim: claimText(answer, subject), command: options.command };
   return search === undefined ? report : { ...report, exhibits: () => exhibitsOf(answer, search, subject) };
 }

@@ -5,6 +5,7 @@ import { auditText, type Mark } from '../../runner/index.ts';
 import {
   type Colors,
   type Counts,
+  cachedText,
   type Exhibits,
   type Finding,
   NO_EXHIBITS,
@@ -38,6 +39,9 @@ export interface Row {
   readonly command?: string;
   readonly bounds?: string | undefined;
   readonly audit?: AuditSummary | undefined;
+  /** Set if the row came from `--cache`. `notCached` says why it could not be stored there. */
+  readonly cached?: true;
+  readonly notCached?: string | undefined;
   /** For a model that did not pass: the document that `check --json` prints, and the diagram of its counterexample. */
   readonly document?: object;
   readonly ways?: Exhibits['ways'];
@@ -109,7 +113,7 @@ function tableLines(rows: readonly Row[], colors: Colors): readonly string[] {
     oneLine(basename(row.spec ?? '', '.tla')),
     row.found ?? '',
     row.counts.distinct === undefined ? '' : grouped(row.counts.distinct),
-    row.seconds === 0 ? '' : duration(row.seconds),
+    row.cached ? 'cached' : row.seconds === 0 ? '' : duration(row.seconds),
   ]);
   const [head = '', ...lines] = alignColumns([['result', 'configuration', 'module', 'verdict', 'states', 'time'], ...cells], (n) => n > 3);
   return [colors.bold(head), ...rows.map((row, i) => (lines[i] ?? '').replace(/^\w+/, paint(row, colors)))];
@@ -164,14 +168,14 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
   const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
   const start = rows.some((row) => row.problem?.message === INTERRUPTED) ? 'Interrupted: ' : '';
   const audited = auditText(...rows.map(({ audit }) => audit));
-  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest} ${audited}`;
+  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest} ${audited}${cachedText(rows, 'configuration')}`;
 }
 
 export function folderDocument(run: FolderRun): object {
   const { folder, rows, leftOut, foreign, share, seconds, command } = run;
   const exit = folderExit(run);
   const models = rows.map(({ config, spec, expected, status, found, counts, seconds: time, problem, warnings, ...row }) => ({
-    ...{ config, spec, status, expected, found, ...counts, seconds: roundSeconds(time) },
+    ...{ config, spec, status, expected, found, ...counts, seconds: roundSeconds(time), cached: row.cached },
     ...{ message: problem?.message, details: problem?.details, places: problem?.places },
     warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
     ...{ testedElsewhere: row.testedElsewhere, bounds: row.bounds, audit: row.audit, command: row.command, check: row.document },
@@ -187,10 +191,10 @@ export function folderReport(run: FolderRun): Report {
     name: basename(config),
     seconds,
   });
-  const checked = run.rows.flatMap(({ config, seconds, status, problem, warnings }): readonly Finding[] => [
+  const checked = run.rows.flatMap(({ config, seconds, status, problem, warnings, cached }): readonly Finding[] => [
     problem === undefined
-      ? { ...of(config, seconds), verdict: 'passed' }
-      : problemFinding(of(config, seconds), status === 'unexpected' || status === 'vacuous' ? 'failed' : 'error', problem),
+      ? { ...of(config, seconds), cached, verdict: 'passed' }
+      : problemFinding({ ...of(config, seconds), cached }, status === 'unexpected' || status === 'vacuous' ? 'failed' : 'error', problem),
     ...warnings.map((warning, i) => problemFinding({ ...of(config), name: `${basename(config)}, warning ${i + 1}` }, 'noted', warning)),
   ]);
   const leftOut = run.leftOut.map(

@@ -82,6 +82,7 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     complete,
     unchecked: answer.unchecked,
     seconds: roundSeconds(answer.seconds),
+    cached: answer.cached,
     ...(search === undefined ? {} : { queue: search.queue, initial: search.initial }),
     property,
     reasons: answer.reasons?.map(reasonDocument),
@@ -222,7 +223,7 @@ function countsText(answer: Answer): string {
   return [
     ...(states.length === 0 ? [] : [row('states', states.join(', '))]),
     ...(depth === undefined ? [] : [row('depth', grouped(depth))]),
-    row('time', `${duration(seconds)}${rate}`),
+    row('time', `${duration(seconds)}${answer.cached ? ' when the result was stored' : rate}`),
     ...(engine === 'embedded' ? [] : [row('engine', `${ENGINE_TITLES[engine]} ${version}`)]),
     ...(answer.distributed === undefined ? [] : [row('workers', grouped(answer.distributed.workers))]),
     ...memoryText(answer).map((text) => row('memory', text)),

@@ -20,7 +20,7 @@ export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
   return {
     verdict,
-    models: models.map(({ name, relation, result, bounds, traces, divergence, walked, kit, tracesOnly }) => ({
+    models: models.map(({ name, relation, result, bounds, traces, divergence, walked, kit, tracesOnly, cached }) => ({
       name,
       bounds,
       tracesOnly,
@@ -43,6 +43,7 @@ export function conformDocument(report: ConformReport): unknown {
       audit: result.audit,
       violation: result.violation && { ...result.violation, path: result.violation.path.slice(1).map(({ label }) => label ?? null) },
       seconds: roundSeconds(result.seconds),
+      cached,
       message: result.message,
       divergence,
       traces: traces.length === 0 ? undefined : traces.map(traceDocument),
@@ -107,7 +108,7 @@ function modelTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = models.map((model) => {
     const { name, result, walked } = model;
     const { verdict, states, transitions, depth, seconds, message } = result;
-    const cells = [name, wordOf(model), grouped(states), grouped(transitions), String(depth), duration(seconds)];
+    const cells = [name, wordOf(model), grouped(states), grouped(transitions), String(depth), model.cached ? 'cached' : duration(seconds)];
     return { cells, verdict, note: verdict === 'incomplete' ? `  ${message}` : walked === undefined ? '' : '  random walks' };
   });
   return table(['model', 'verdict', 'states', stepsOf(task), 'depth', 'time'], rows, colors);
@@ -120,10 +121,11 @@ const MAX_MODEL_ROWS = 12;
 function bindingTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = [...groupBy(models, (m) => m.binding)].map(([binding, own]) => {
     const word = [...new Set(own.map(wordOf))].join(', ');
-    const seconds = sumOf(own, (m) => m.result.seconds);
+    const seconds = sumOf(own, (m) => (m.cached ? 0 : m.result.seconds));
+    const cached = own.filter((m) => m.cached).length;
     const counts = [total(own, (r) => r.states), total(own, (r) => r.transitions)];
     const walked = own.filter((m) => m.walked !== undefined).length;
-    const note = walked === 0 ? '' : `  ${walked} by random walks`;
+    const note = `${walked === 0 ? '' : `  ${walked} by random walks`}${cached === 0 ? '' : `  ${cached} cached`}`;
     return { cells: [binding, word, grouped(own.length), ...counts, duration(seconds)], verdict: 'identical', note } as const;
   });
   return table(['protocol', 'verdict', 'models', 'states', stepsOf(task), 'time'], rows, colors);

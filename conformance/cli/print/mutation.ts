@@ -2,7 +2,16 @@
 
 import { type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/index.ts';
 import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
-import { type Colors, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../runner/index-node.ts';
+import {
+  type Colors,
+  cachedText,
+  type Finding,
+  NO_EXHIBITS,
+  type Place,
+  problemFinding,
+  type Report,
+  seeText,
+} from '../../runner/index-node.ts';
 import { counted, duration, groupBy, INTERRUPTED, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
 import { type PageStyle, paragraph } from './layout.ts';
 
@@ -16,7 +25,7 @@ export function mutationDocument(
   const mutants = reports.map((r) => {
     const { id, title, control, by = null, depth = null, models, states, violation = null, message = null, reason, explorer } = r;
     const outcome = { verdict: r.verdict, by, depth, models, states, violation, seconds: roundSeconds(r.seconds), message };
-    return { id, title, control, ...outcome, reason, explorer, ...extra(id) };
+    return { id, title, control, ...outcome, reason, explorer, cached: r.cached, ...extra(id) };
   });
   return { verdict, mutants, score: scoreOf(reports) ?? null, minScore, seconds: roundSeconds(seconds), command };
 }
@@ -29,7 +38,7 @@ function closing(claimed: string, reports: readonly MutantReport[], options: Mut
     score === undefined || minScore === undefined
       ? []
       : [`Score: ${score}%, which ${score >= minScore ? 'reaches' : 'is below'} the required ${minScore}%.`];
-  return [...required, `Repeat: ${command}`, paragraph(`${claimed} (${duration(seconds)})`, reading)];
+  return [...required, `Repeat: ${command}`, paragraph(`${claimed}${cachedText(reports, 'mutant')} (${duration(seconds)})`, reading)];
 }
 
 interface MutationTextOptions extends PageStyle {
@@ -50,7 +59,14 @@ export function mutationText(verdict: MutationVerdict, reports: readonly MutantR
 /** The header, and a row for each mutant. On a narrow terminal, the last two columns move below the bug's title. */
 function mutationTable(reports: readonly MutantReport[], columns: number): readonly string[] {
   const head = ['mutant', 'bug', 'verdict', 'depth', 'by', 'then breaks'];
-  const rows = reports.map((r) => [r.id, r.title, r.verdict, r.depth === undefined ? '' : String(r.depth), r.by ?? '', violationText(r)]);
+  const rows = reports.map((r) => [
+    r.id,
+    r.title,
+    `${r.verdict}${r.cached ? ' (cached)' : ''}`,
+    r.depth === undefined ? '' : String(r.depth),
+    r.by ?? '',
+    violationText(r),
+  ]);
   const widths = head.map((h, column) => Math.max(h.length, ...rows.map((row) => row[column]?.length ?? 0)));
   const line = (cells: readonly string[], room: readonly number[]): string =>
     cells
@@ -199,7 +215,7 @@ export function mutationReport(
 ): Report {
   const finding = (report: MutantReport): Finding => {
     const { id, title, control, seconds, explorer } = report;
-    const of = { suite: 'mutants', name: `${id}: ${title}`, seconds };
+    const of = { suite: 'mutants', name: `${id}: ${title}`, seconds, cached: report.cached };
     const place = placeOf(id);
     const problem = { message: remark(report).join('\n'), places: place === undefined ? [] : [place], explorer };
     if (report.verdict === 'incomplete') return problemFinding(of, 'error', { rule: 'incomplete', ...problem });
@@ -209,7 +225,7 @@ export function mutationReport(
   };
   return {
     findings: reports.map(finding),
-    claim: claim(verdict, reports),
+    claim: `${claim(verdict, reports)}${cachedText(reports, 'mutant')}`,
     command,
     exhibits: () => ({ ...NO_EXHIBITS, mutants: reports }),
   };

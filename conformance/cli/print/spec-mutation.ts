@@ -12,7 +12,7 @@ import {
   workOf,
 } from '../../mutation/index.ts';
 import type { SpecResult } from '../../mutation/index-node.ts';
-import { type Colors, type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/index-node.ts';
+import { type Colors, cachedText, type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/index-node.ts';
 import { alignColumns, counted, duration, joinBlocks, oneLine, roundSeconds, truncate } from '../../support/index.ts';
 import { type PageStyle, paragraph } from './layout.ts';
 
@@ -90,7 +90,7 @@ function mutantTable(rows: readonly Row[], work: readonly PropertyWork[], colors
     hasOneFile ? String(line) : `${module}:${line}`,
     truncate(oneLine(title), TITLE_WIDTH),
     ...work.map(({ name }) => (Object.hasOwn(report.noticedBy, name) ? String(report.noticedBy[name]) : report.isExhaustive ? '.' : '?')),
-    resultText(report),
+    `${resultText(report)}${report.cached ? ' (cached)' : ''}`,
   ]);
   const [head = '', ...lines] = alignColumns(
     [['line', 'mutant', ...work.map((_, n) => letterOf(n)), 'result'], ...cells],
@@ -204,7 +204,7 @@ function claim({ verdict, reports, models, minScore, stop }: SpecRun): string {
   const counts = `${killed}, ${count('survived')} survived, ${count('equivalent')} equivalent, ${count('incomplete')} undecided`;
   const [model] = models;
   const bounds = models.length === 1 && model !== undefined ? model.bounds : `Models: ${models.length}.`;
-  const rest = `Of ${counted(reports.length, 'mutant')}, ${counts}. Score: ${score === undefined ? 'none' : `${score}%`}. ${bounds}`;
+  const rest = `Of ${counted(reports.length, 'mutant')}, ${counts}. Score: ${score === undefined ? 'none' : `${score}%`}. ${bounds}${cachedText(reports, 'mutant')}`;
   if (verdict === 'incomplete')
     return `Not shown: ${count('incomplete') > 0 ? 'the run did not decide every mutant' : score === undefined ? 'every mutant is equivalent' : 'the run was interrupted'}. ${rest}`;
   if (minScore !== undefined)
@@ -219,7 +219,7 @@ function claim({ verdict, reports, models, minScore, stop }: SpecRun): string {
 export function specReport(run: SpecRun): Report {
   const isAllowed = run.minScore !== undefined && run.verdict === 'ok';
   const findings = rowsOf(run).map(([{ id, title, module, file, line, column }, report]): Finding => {
-    const of = { suite: module, name: `${id}: ${title}`, seconds: report.seconds };
+    const of = { suite: module, name: `${id}: ${title}`, seconds: report.seconds, cached: report.cached };
     const places = [{ file, line, column }];
     if (report.verdict === 'incomplete')
       return problemFinding(of, isAllowed ? 'noted' : 'error', {

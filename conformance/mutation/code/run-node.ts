@@ -2,9 +2,10 @@
 
 import { availableParallelism } from 'node:os';
 import { INTERRUPTED } from '../../support/index.ts';
-import { POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
+import { type CacheEntry, POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import type { Catalogue, Mutant, Story } from '../catalogue.ts';
 import { type MutantReport, MutationSetupError } from '../verdict.ts';
+import type { MutantCache } from './cache-node.ts';
 import { type NamedFinding, reportOf } from './report.ts';
 import type { Together } from './shadows.ts';
 import { type Copy, compileMutant, readSources, type Sources, writeCopy } from './sources-node.ts';
@@ -23,6 +24,7 @@ export interface MutationOptions {
   readonly sources?: Sources;
   /** Given if the mutants are schemata. It is called before each run to get the generated mutants that are still alive. */
   readonly together?: () => Together;
+  readonly cache?: MutantCache | undefined;
   readonly signal: AbortSignal;
   /** The number of mutants to check at once. The default is the number of processors. */
   readonly workers?: number | undefined;
@@ -56,7 +58,8 @@ export async function runMutants(
   };
   return runInPool(mutants, pool, async (child: Child, mutant) => {
     if (signal.aborted) return reportOf(mutant, [], 0, INTERRUPTED);
-    const report = await runMutant(catalogue.protocol, sources, mutant, child, options);
+    const entry = await options.cache?.(catalogue.protocol, mutant, options.models(mutant));
+    const report = entry?.found ?? (await runMutant(catalogue.protocol, sources, mutant, child, options, entry));
     options.onReport?.(report);
     return report;
   });
@@ -68,6 +71,7 @@ async function runMutant(
   mutant: Mutant,
   child: Child,
   options: MutationOptions,
+  entry: CacheEntry<MutantReport> | undefined,
 ): Promise<MutantReport> {
   const { root, signal, exportsBindings = false } = options;
   const started = performance.now();
@@ -86,6 +90,8 @@ async function runMutant(
       options.onProgress?.(mutant, p),
     );
     const report = { ...reportOf(mutant, findings, (performance.now() - started) / 1000, failure), ...(together && { silence }) };
+    // A timeout or a crash depends on the host, so it is not stored even if it kills the mutant.
+    if (failure === undefined && report.verdict !== 'incomplete') entry?.keep(report);
     if (fault === 'unloadable') return { ...report, unloadable: true };
     if (!isGenerated || signal.aborted) return report;
     // The original code has already passed, so the generated mutant is the cause of any failure.

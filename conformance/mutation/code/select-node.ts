@@ -6,13 +6,15 @@ import { usageError } from '../../checker/index.ts';
 import { isDefault } from '../../runner/index.ts';
 import { packageRoot } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
-import { type Shard, shareOf } from '../../support/index-node.ts';
+import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
 import { type Bound, type Catalogue, type Equivalent, type KnownMutants, type Mutant, modelsFor } from '../catalogue.ts';
 import { changedLines } from '../changes-node.ts';
 import { locate } from '../edit.ts';
 import type { MutantReport } from '../verdict.ts';
+import { mutantCache } from './cache-node.ts';
 import type { GeneratedMutant } from './generate.ts';
 import { runMutants } from './run-node.ts';
+import { readSources } from './sources-node.ts';
 import { type Asked, aliveReport, type Generated, generateAll, type Project, projectOf, survey } from './survey-node.ts';
 
 /** The options of `lockstep mutate`, and the mutants to choose from. */
@@ -28,6 +30,7 @@ export interface Request {
   readonly trustKnown?: boolean;
   readonly shard?: Shard;
   readonly workers?: number;
+  readonly cache?: ResultCache | undefined;
 }
 
 export interface MutationResult {
@@ -72,7 +75,7 @@ function chosenOf(all: readonly GeneratedMutant[], { only, since, shard }: Reque
  * @param program the process that judges mutants @throws StaleMutant, MutationSetupError, TlaError `usage`
  */
 export async function runCatalogued(request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
-  const { only, model, shard, workers } = request;
+  const { only, model, shard, workers, cache } = request;
   const chosen = cataloguesOf(request);
   const ids = chosen.flatMap((c) => c.mutants.map((m) => m.id));
   const unknown = only?.filter((id) => !ids.includes(id)) ?? [];
@@ -86,7 +89,9 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
   watcher.onSelected(all.length);
   const reports: MutantReport[] = [];
   for (const { catalogue, mutants, usual } of selections) {
+    const sources = cache && (await readSources(packageRoot(), catalogue));
     const found = await runMutants(catalogue, {
+      ...(cache && sources && { sources, cache: await mutantCache(cache, sources, [catalogue]) }),
       root: packageRoot(),
       program,
       models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
@@ -109,6 +114,9 @@ export interface Target {
   readonly project: Project;
   readonly asked: readonly Asked[];
   readonly known: KnownMutants;
+  /** For `--cache`: the bindings that `asked` names, and the inputs of a user's code. */
+  readonly bounds: readonly Pick<Bound, 'protocol' | 'spec' | 'models'>[];
+  readonly code?: Inputs | undefined;
   /** Returns the path of a source for reports. */
   shown(file: string): string;
 }
@@ -121,13 +129,14 @@ export function protocolTargets(request: Request): readonly Target[] {
       project: projectOf(packageRoot(), catalogue),
       asked: askedOf(catalogue, request.model),
       known: request.known[catalogue.protocol] ?? {},
+      bounds: [catalogue, ...(catalogue.others ?? [])],
       shown: (file) => file,
     }));
 }
 
 /** Generates mutants from the code, and judges them. All targets must have the same root. @throws MutationSetupError, TlaError `usage` */
 export async function runGenerated(targets: readonly Target[], request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
-  const { workers } = request;
+  const { workers, cache } = request;
   const root = targets[0]?.project.root ?? packageRoot();
   const made: (Target & { readonly generated: Generated })[] = [];
   for (const target of targets) {
@@ -139,12 +148,13 @@ export async function runGenerated(targets: readonly Target[], request: Request,
   watcher.onSelected(chosen.size);
   const reports: MutantReport[] = [];
   const surveyed: MutationResult['generated'][number][] = [];
-  for (const { generated, asked, shown } of made) {
+  for (const { generated, asked, bounds, code, shown } of made) {
     if (!generated.mutants.some((mutant) => chosen.has(mutant))) continue;
     const { judged, unseen, elsewhere } = await survey(generated, (mutant) => chosen.has(mutant), [asked], {
       root,
       program,
       signal: watcher.signal,
+      cache: cache && (await mutantCache(cache, generated.sources, bounds, code)),
       trustKnown: request.trustKnown === true,
       workers,
       onProgress: (run, p) => watcher.onProgress(`${run.title} in the model ${p.model}, ${counted(p.states, 'state')}`),

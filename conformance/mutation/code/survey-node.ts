@@ -52,7 +52,7 @@ export interface Asked {
   readonly prefix: string;
 }
 
-interface SurveyOptions extends Pick<MutationOptions, 'root' | 'program' | 'signal' | 'workers' | 'onProgress'> {
+interface SurveyOptions extends Pick<MutationOptions, 'root' | 'program' | 'signal' | 'workers' | 'onProgress' | 'cache'> {
   /** Checks the known survivors and equivalent mutants alone in only one model of each binding. Such checks take most of a run's time. */
   readonly trustKnown?: boolean;
   /** Called as soon as a mutant is killed. */
@@ -87,6 +87,8 @@ export async function survey(
       { entry, protocol: bound.protocol },
       {
         ...common,
+        // The original always runs, because its speed on this host sets the limits for the mutants.
+        cache: undefined,
         mutants: runs,
         models: (run) => [run.id],
         together: () => ({ sites, ofMemory, alive: known.alive() }),
@@ -157,6 +159,7 @@ class Findings {
   /** For each mutant, the models that reach it, and the models in which it must be checked alone. */
   private readonly met: Map<number, Place[]> = new Map();
   private readonly left: Map<number, Place[]> = new Map();
+  private readonly cached: Set<number> = new Set();
 
   /** Only the `chosen` mutants get a verdict. The other mutants show which functions the models run. */
   constructor(mutants: readonly GeneratedMutant[], chosen: (mutant: GeneratedMutant) => boolean, onKilled: SurveyOptions['onKilled']) {
@@ -211,6 +214,7 @@ class Findings {
     const n = this.mutants.findIndex((m) => m.id === found.id);
     const reason = this.mutants[n]?.reason;
     const report = { ...found, models: found.models.map((model) => `${prefix}${model}`), reason };
+    if (report.cached) this.cached.add(n);
     if (report.verdict === 'killed' || report.unloadable === true) this.kill(n, report);
     else if (report.verdict === 'incomplete') this.alone.set(n, report);
   }
@@ -249,7 +253,7 @@ class Findings {
     const mutant = this.mutants[n];
     const models = (this.met.get(n) ?? []).map(nameOf);
     if (mutant === undefined || models.length === 0) return undefined;
-    return aliveReport(mutant, `lockstep: identical (${models.join(', ')})`, models);
+    return { ...aliveReport(mutant, `lockstep: identical (${models.join(', ')})`, models), ...(this.cached.has(n) && { cached: true }) };
   }
 }
 

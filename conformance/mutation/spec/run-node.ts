@@ -4,8 +4,9 @@ import { availableParallelism } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { checkInParts, usageError } from '../../checker/index.ts';
 import { boundsText } from '../../runner/index.ts';
+import { modelInputs } from '../../runner/index-node.ts';
 import { counted, sumOf } from '../../support/index.ts';
-import { answerOf, type PoolWorker, runInPool, type Shard, shareOf } from '../../support/index-node.ts';
+import { answerOf, buildInputs, type PoolWorker, type ResultCache, runInPool, type Shard, shareOf } from '../../support/index-node.ts';
 import { type Changed, changedLines } from '../changes-node.ts';
 import { type Job, undecided } from './judge.ts';
 import { acceptedSurvivors } from './known-node.ts';
@@ -25,6 +26,7 @@ export interface SpecRequest {
   /** In seconds. The default depends on how long the check of the original takes. */
   readonly timeLimit?: number | undefined;
   readonly verdictsOnly?: boolean | undefined;
+  readonly cache?: ResultCache | undefined;
 }
 
 /** The result of a run, or of a part of it. It is plain data. */
@@ -93,7 +95,13 @@ export async function mutateSpecification(request: SpecRequest, watcher: SpecWat
     models.push(checked);
   }
 
-  const reports = new Map<string, SpecReport>();
+  const { cache, maxStates, verdictsOnly = false } = request;
+  const inputs = cache && [buildInputs(cache.cwd), ...loaded.map(({ model, setup }) => modelInputs({ model, sources: setup.sources }))];
+  const options = ['mutate specification', maxStates, verdictsOnly, request.models.map(({ sources: _, ...setup }) => setup)];
+  const entries = new Map(mutants.map(({ id }) => [id, inputs && cache.entry<SpecReport>([options, id], ...inputs)]));
+  const reports = new Map<string, SpecReport>(
+    [...entries].flatMap(([id, entry]) => (entry?.found === undefined ? [] : [[id, entry.found]])),
+  );
   const resultOf = (stop: SpecResult['stop']): SpecResult => ({
     mutants,
     reports: mutants.map((mutant) => ({ ...(reports.get(mutant.id) ?? undecided(mutant)), reason: known.reasons.get(mutant.id) })),
@@ -103,10 +111,16 @@ export async function mutateSpecification(request: SpecRequest, watcher: SpecWat
     notes,
     stop,
   });
-  const stop = await judgeInThreads(mutants, models, request, watcher, (report) => {
+  const open = mutants.filter(({ id }) => !reports.has(id));
+  const stop = await judgeInThreads(open, models, request, watcher, (report) => {
     reports.set(report.id, report);
     watcher.onProgress(report.title, () => resultOf({ k: 'interrupted' }));
   });
+  for (const report of open.flatMap(({ id }) => reports.get(id) ?? [])) {
+    // After a stop, the other properties that a killed mutant violates may be missing.
+    const isFinal = report.isExhaustive || (report.verdict === 'killed' && (verdictsOnly || stop === undefined));
+    if (isFinal && report.verdict !== 'incomplete') entries.get(report.id)?.keep(report);
+  }
   return resultOf(stop);
 }
 

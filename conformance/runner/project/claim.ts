@@ -14,7 +14,9 @@ export function claimText(answer: Answer, subject: Subject): string {
       ? `${successText(answer, subject)}${uncheckedClaim(answer)}${vacuityClaim(answer)}`
       : failureText(answer, subject);
   const hasVerdict = answer.engine === 'embedded' && answer.verdict !== 'error' && answer.verdict !== 'incomplete';
-  return [outcome, subject.bounds, hasVerdict && auditText(answer.search?.audit)].filter(Boolean).join(' ');
+  return [outcome, subject.bounds, hasVerdict && auditText(answer.search?.audit), answer.cached && 'From the cache.']
+    .filter(Boolean)
+    .join(' ');
 }
 
 /** The last line names only this many formulas that were not audited. The JSON has all. */

@@ -1,7 +1,7 @@
 /** The common form of a run's results. The reporters convert it to JUnit, GitHub annotations, SARIF and the page of `--report`. */
 
 import type { Loc } from '../../checker/index.ts';
-import { groupBy } from '../../support/index.ts';
+import { counted, groupBy, grouped } from '../../support/index.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './space-time.ts';
 
@@ -89,6 +89,8 @@ export type Finding = Outcome & {
   readonly suite: string;
   readonly name: string;
   readonly seconds: number;
+  /** Set if the result came from `--cache`. */
+  readonly cached?: true | undefined;
 };
 
 /** All findings of a command. */
@@ -120,7 +122,7 @@ export interface Run extends Report {
 }
 
 export function problemFinding(
-  of: Pick<Finding, 'suite' | 'name' | 'seconds'>,
+  of: Pick<Finding, 'suite' | 'name' | 'seconds' | 'cached'>,
   verdict: 'failed' | 'error' | 'noted',
   problem: Pick<Problem, 'rule' | 'message'> & Partial<Problem>,
 ): Finding {
@@ -146,9 +148,15 @@ export function problemsOf({ findings }: Report): readonly SharedProblem[] {
   });
 }
 
+/** The sentence that ends a claim if some of its results came from `--cache`. It begins with a space. */
+export function cachedText(results: readonly Pick<Finding, 'cached'>[], noun: string): string {
+  const count = results.filter(({ cached }) => cached).length;
+  return count === 0 ? '' : ` From the cache: ${grouped(count)} of ${counted(results.length, noun)}.`;
+}
+
 /** The rule of a finding's problem, or its verdict if it has no problem. */
 export function wordOf(finding: Finding): string {
-  return 'problem' in finding ? finding.problem.rule : finding.verdict;
+  return `${'problem' in finding ? finding.problem.rule : finding.verdict}${finding.cached ? ' (cached)' : ''}`;
 }
 
 /** A model as the page shows it. */

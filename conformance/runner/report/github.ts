@@ -99,7 +99,7 @@ export function verdictOf(problems: readonly SharedProblem[]): RunVerdict {
 }
 
 function outcomeText(finding: Finding): string {
-  if (finding.verdict === 'passed') return 'passed';
+  if (finding.verdict === 'passed') return wordOf(finding);
   return `${wordOf(finding)}: ${'problem' in finding ? finding.problem.message : finding.message}`;
 }
 

@@ -43,14 +43,15 @@ function caseText(finding: Finding): string {
   const { suite, name } = finding;
   // JUnit readers would treat the text before a dot as a Java package.
   const common = { name, classname: suite.replaceAll('.', '_'), time: seconds(finding.seconds) };
+  const cached = finding.cached ? '<properties><property name="cached" value="true"/></properties>' : '';
   switch (finding.verdict) {
     case 'passed':
-      return `    <testcase${attributes(common)}/>`;
+      return `    <testcase${attributes(common)}${cached === '' ? '/>' : `>${cached}</testcase>`}`;
     case 'undecided':
       return `    <testcase${attributes(common)}><skipped${attributes({ message: finding.message })}/></testcase>`;
     case 'noted': {
       const { message, details } = finding.problem;
-      return `    <testcase${attributes(common)}><system-out>${xmlText(`${message}\n${details}`)}</system-out></testcase>`;
+      return `    <testcase${attributes(common)}>${cached}<system-out>${xmlText(`${message}\n${details}`)}</system-out></testcase>`;
     }
     case 'failed':
     case 'error': {
@@ -66,7 +67,7 @@ function caseText(finding: Finding): string {
         .filter((part) => part !== '')
         .join('\n');
       const body = `<${element}${attributes({ type: rule, message })}>${xmlText(text)}</${element}>`;
-      return `    <testcase${attributes({ ...common, ...at })}>${body}</testcase>`;
+      return `    <testcase${attributes({ ...common, ...at })}>${cached}${body}</testcase>`;
     }
   }
 }

@@ -23,6 +23,7 @@ const NO_VERDICT: readonly RuleId[] = [...RUN_PROBLEMS, 'incomplete', 'parse', '
 export function sarif(run: Run): string {
   const problems = problemsOf(run);
   const unanswered = problems.filter((p) => NO_VERDICT.includes(p.problem.rule));
+  const cached = run.findings.flatMap((f) => (f.cached ? `${f.suite}: ${f.name}` : []));
   const document = {
     $schema: 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json',
     version: '2.1.0',
@@ -50,6 +51,7 @@ export function sarif(run: Run): string {
           },
         ],
         results: problems.filter(isResult).map(result),
+        ...(cached.length > 0 && { properties: { cached } }),
       },
     ],
   };

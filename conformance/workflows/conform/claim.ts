@@ -1,7 +1,7 @@
 /** The last line of `lockstep conform`, which states what was proved and within which bounds. */
 
 import { auditText, type Relation } from '../../runner/index.ts';
-import type { Colors } from '../../runner/index-node.ts';
+import { type Colors, cachedText } from '../../runner/index-node.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { limitClaims } from './limits.ts';
 import { type ConformReport, type KitReport, type ModelReport, type Task, violationOf } from './model-report.ts';
@@ -16,6 +16,10 @@ export function wordOf({ relation, result, tracesOnly }: ModelReport): string {
 }
 
 export function claim(report: ConformReport, colors: Colors): string {
+  return `${verdictText(report, colors)}${cachedText(report.models, 'model')}`;
+}
+
+function verdictText(report: ConformReport, colors: Colors): string {
   const { verdict, models, message } = report;
   const bounds = boundsOf(models);
   const [states, transitions] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
@@ -38,7 +42,7 @@ export function claim(report: ConformReport, colors: Colors): string {
   }
   const kits = models.flatMap((m) => (m.kit === undefined ? [] : [`${colors.green(colors.bold('TESTED'))} ${kitText(m, m.kit)}`]));
   const others = models.filter((m) => m.kit === undefined);
-  if (kits.length > 0) return [...kits, ...(others.length === 0 ? [] : [claim({ ...report, models: others }, colors)])].join(' ');
+  if (kits.length > 0) return [...kits, ...(others.length === 0 ? [] : [verdictText({ ...report, models: others }, colors)])].join(' ');
   const all = models.filter((m) => m.walked === undefined);
   const searched = all.filter((m) => wordOf(m) !== 'tested');
   const groups = [

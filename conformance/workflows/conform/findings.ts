@@ -49,7 +49,7 @@ function modelExhibit(model: ModelReport): Exhibits['models'][number] {
 
 function modelFinding(model: ModelReport): Finding {
   const { name, binding, result, divergence } = model;
-  const of = { suite: binding, name, seconds: result.seconds };
+  const of = { suite: binding, name, seconds: result.seconds, cached: model.cached };
   const whole = specOf(model);
   const text = stripVTControlCharacters(detailsOf(model)).trimEnd();
   if (result.violation !== undefined) {

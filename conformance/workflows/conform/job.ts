@@ -16,6 +16,7 @@ import {
   expectedStates,
   isLive,
   type LiveResult,
+  loadSharedModel,
   loadSpec,
   packageRoot,
   pathsOf,
@@ -28,7 +29,6 @@ import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, type JobContext } from '../../support/index-node.ts';
 import { catalogueFor } from './load.ts';
 import type { Job, ModelReport, Search, Walking } from './model-report.ts';
-import { loadSharedModel } from './modules.ts';
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
 import { emptyReport, explain, OUT_OF_MEMORY, reportOf, runLive, runModel, type TraceDraft, type Watcher } from './run.ts';

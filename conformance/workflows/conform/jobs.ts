@@ -2,11 +2,11 @@
 
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { type LockstepProgress, pathsFile } from '../../runner/index.ts';
-import { type Catalogue, expectedStates, selectModels } from '../../runner/index-node.ts';
+import { type Catalogue, expectedStates, isChild, loadInputs, pathsOf, selectModels } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
-import { shellLine, writeWhole } from '../../support/index-node.ts';
+import { buildInputs, type CacheEntry, type Inputs, type ResultCache, shellLine, writeWhole } from '../../support/index-node.ts';
 import type { Outcome } from './job.ts';
 import { byModel, type Job, type ModelReport, type Replaying } from './model-report.ts';
 import { emptyReport } from './run.ts';
@@ -27,6 +27,12 @@ export interface Observer {
 
 const SO_FAR_INTERVAL_MS = 1000;
 
+/** A model that has passed, with the warnings of its run. */
+export interface StoredModel {
+  readonly report: ModelReport;
+  readonly warnings: readonly string[];
+}
+
 interface CompareOptions {
   readonly catalogue: Catalogue;
   readonly workers: number;
@@ -34,11 +40,13 @@ interface CompareOptions {
   readonly traceOut: string | undefined;
   /** The file for `--export`. */
   readonly exportTo?: string | undefined;
+  /** The place of each job's result in `--cache`. */
+  readonly entries?: readonly CacheEntry<StoredModel>[] | undefined;
 }
 
 /** Compares specification and code in each job's model. @returns the reports in the order of the jobs @throws TlaError of the first job that fails */
 export async function compareAll(jobs: readonly Job[], options: CompareOptions, observer: Observer): Promise<readonly ModelReport[]> {
-  const { catalogue, workers, traceOut } = options;
+  const { catalogue, workers, traceOut, entries = [] } = options;
   const reports: (ModelReport | undefined)[] = jobs.map(() => undefined);
   const warnings: string[][] = jobs.map(() => []);
   const isParallel = Math.min(workers, jobs.length) > 1;
@@ -50,9 +58,18 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
     published = performance.now();
     observer.soFar(reports.filter((r) => r !== undefined));
   };
+  const warn = (job: number, text: string): void => {
+    warnings[job]?.push(text);
+    if (!isParallel) observer.warn(text);
+  };
   try {
     const outcomes = await runJobs(jobs, longestFirst(jobs, catalogue), workers, {
-      warn: (job, text) => (isParallel ? warnings[job]?.push(text) : observer.warn(text)),
+      stored(job) {
+        const { report, warnings: texts = [] } = entries[job]?.found ?? {};
+        for (const text of texts) warn(job, text);
+        return report && { reports: [{ ...report, cached: true }], trace: undefined, cut: false };
+      },
+      warn,
       started: (job) => observer.started?.(nameOf(job)),
       progress(job, p, soFar) {
         observer.progress?.(nameOf(job), p);
@@ -60,7 +77,10 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
       },
       ended(job, outcome) {
         observer.ended?.(nameOf(job), outcome);
-        publish(job, outcome?.reports[0]);
+        const report = outcome?.reports[0];
+        if (report?.cached) reports[job] = report;
+        else publish(job, report);
+        if (report?.result.verdict === 'identical' && !report.cached) entries[job]?.keep({ report, warnings: warnings[job] ?? [] });
       },
       failed(job) {
         firstFailed = job;
@@ -75,8 +95,31 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
     return skipped < 0 ? finished : [...finished, emptyReport(nameOf(skipped), INTERRUPTED)];
   } finally {
     // Warnings from threads are held back, so that they appear in the order of the models.
-    for (const text of warnings.slice(0, firstFailed + 1).flat()) observer.warn(text);
+    if (isParallel) for (const text of warnings.slice(0, firstFailed + 1).flat()) observer.warn(text);
   }
+}
+
+/** Finds the place of each job's result. @param code the inputs of a user's code, or undefined for Lockstep's own protocols */
+export async function cacheEntries(
+  cache: ResultCache,
+  jobs: readonly Job[],
+  catalogue: Catalogue,
+  code: Inputs | undefined,
+): Promise<readonly CacheEntry<StoredModel>[]> {
+  const { cwd } = cache;
+  const selected = jobs[0] === undefined ? [] : selectModels(catalogue, jobs[0].model, jobs[0].task.mode === 'simulate');
+  const entryOf = async ({ index, name, task, coverage }: Job): Promise<CacheEntry<StoredModel>> => {
+    const one = selected[index];
+    if (typeof code === 'string') return cache.entry(name, code);
+    if (one === undefined || isChild(one.binding)) return cache.entry(name, `${name} runs another program`);
+    const { spec, config } = pathsOf(catalogue, one, cwd);
+    if (selected.some((other) => other !== one && other.name === name)) return cache.entry(name, `two models are named ${name}`);
+    // The absolute path tells a shipped model, whose properties are not evaluated, from a copy.
+    const options = ['conform', name, task, coverage, resolve(cwd, config)];
+    const own = code === undefined ? [buildInputs(cwd, one.binding.protocol)] : [buildInputs(cwd), code];
+    return cache.entry(options, ...own, await loadInputs(cwd, spec, config));
+  };
+  return Promise.all(jobs.map(entryOf));
 }
 
 /** Writes the counterexamples if there are any, and otherwise the paths that cover all models. */

@@ -14,11 +14,16 @@ export function isOwnModel(name: string | undefined): boolean {
   return modelsOf({ bindings, root: '' }).some((model) => model.name === name);
 }
 
+/** Whether an argument names a file, and not one of Lockstep's protocols or a part of one. */
+export function isBindingPath(argument: string): boolean {
+  return /[/\\]|\.([cm]?[jt]s|json)$/.test(argument) && !bindings.some((b) => titleOf(b) === argument);
+}
+
 /** The bindings that an argument names: `all`, a protocol of this package or a part of one, or a file that exports bindings. */
 export async function catalogueFor(argument: string, cwd: string): Promise<Catalogue> {
   const part = bindings.filter((b) => b.part !== undefined && titleOf(b) === argument);
   if (part.length > 0) return { bindings: part, root: packageRoot() };
-  if (/[/\\]|\.([cm]?[jt]s|json)$/.test(argument)) return fileCatalogue(argument, cwd);
+  if (isBindingPath(argument)) return fileCatalogue(argument, cwd);
   const own: Catalogue = { bindings, root: packageRoot() };
   if (argument === 'all') return own;
   const chosen = bindings.filter((b) => b.protocol === argument);

@@ -103,6 +103,8 @@ export interface ModelReport {
   /** A diagram of the path to the divergence, including the step on which the sides differ. */
   readonly way?: SpaceTime | undefined;
   readonly kit?: KitReport;
+  /** Set if the report came from `--cache`. */
+  readonly cached?: true | undefined;
 }
 
 /** What a binding of the Raft kit adds to its report. */
@@ -234,5 +236,5 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     ...(sharedSteps.length === 0 ? {} : { sharedSteps }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };
-  return { ...worst, result, traces: reports.flatMap((r) => r.traces) };
+  return { ...worst, cached: reports.find((r) => r.cached)?.cached, result, traces: reports.flatMap((r) => r.traces) };
 }

@@ -7,6 +7,8 @@ import type { Job, ModelReport } from './model-report.ts';
 
 /** Follows the jobs, which are identified by their positions in the list. */
 interface Listener {
+  /** Returns the outcome of a job that need not run. */
+  stored?(job: number): Outcome | undefined;
   warn(job: number, text: string): void;
   started?(job: number): void;
   progress?(job: number, p: LockstepProgress | undefined, soFar: () => ModelReport): void;
@@ -32,13 +34,15 @@ export async function runJobs(
   const outcomes: (Outcome | undefined)[] = jobs.map(() => undefined);
   for (const [i, job] of jobs.entries()) {
     listener.started?.(i);
-    const outcome = await perform(job, {
-      warn: (text) => listener.warn(i, text),
-      progress(p, soFar) {
-        listener.progress?.(i, p, soFar);
-        if (p !== undefined && listener.interrupted()) throw new Interrupted();
-      },
-    });
+    const outcome =
+      listener.stored?.(i) ??
+      (await perform(job, {
+        warn: (text) => listener.warn(i, text),
+        progress(p, soFar) {
+          listener.progress?.(i, p, soFar);
+          if (p !== undefined && listener.interrupted()) throw new Interrupted();
+        },
+      }));
     outcomes[i] = outcome;
     listener.ended(i, outcome);
     if (outcome.cut) break;
@@ -62,6 +66,8 @@ async function runInThreads(
     if (job === undefined || worker.isStopped || i > firstFailed) return;
     let soFar: ModelReport | undefined;
     listener.started?.(i);
+    outcomes[i] = listener.stored?.(i);
+    if (outcomes[i] !== undefined) return listener.ended(i, outcomes[i]);
     const ending = await worker.run(job, {
       onMessage(message) {
         if (message.k === 'warning') return listener.warn(i, message.text);

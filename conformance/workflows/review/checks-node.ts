@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type CfgValue, type Config, loadModule, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
 import { remembering } from '../../engines/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
-import { findSpec, isLive, modelsOf, type Selected } from '../../runner/index-node.ts';
+import { findSpec, isLive, modelsOf, readsData, type Selected } from '../../runner/index-node.ts';
 import { fairnessOf, fingerprintOf } from './fingerprint-node.ts';
 
 /** A difference in what some models check. */
@@ -71,10 +71,6 @@ function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded
     files: [...loaded.paths, files.config.path].map((path) => realpathSync(resolve(home, path))),
     readsData: readsData(loaded.module),
   };
-}
-
-export function readsData(module: ResolvedModule): boolean {
-  return ['Json', 'IOUtils', 'CSV', '_TLCTrace', '_JsonTrace'].some((name) => module.has(name));
 }
 
 /** Computes a fingerprint once for all models of a specification. */

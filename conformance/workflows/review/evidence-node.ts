@@ -1,33 +1,18 @@
 /** Decides what the files of two versions prove about their code, before any model runs. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import type { Compiler, Node } from '../../mutation/index-node.ts';
+import { type Compiler, escapeIn } from '../../mutation/index-node.ts';
 import { decodeText } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import type { Version } from './versions-node.ts';
 
-/** The names through which a module can reach files, or state that it shares with the other version. */
-const ESCAPES: ReadonlySet<string> = new Set(['require', 'process', 'global', 'globalThis', 'eval', 'Function', 'fetch', 'prototype']);
 const BINDING_API = /^lockstep-consensus\/(live|conformance)$/;
 
 /** True if `texts` certainly contains all the code and data of a version. Any package, Node module or dynamic import makes it false. */
 export function isSelfContained(ts: Compiler, { texts, imports, snapshot }: Version): boolean {
-  // An assignment such as `Date.now = ...` affects both versions.
-  const isOfGlobal = (node: Node): boolean =>
-    ts.isPropertyAccessExpression(node) && ts.isIdentifier(node.expression) && node.expression.text in globalThis;
   return [...texts].every(([path, text]) => {
-    const isKnown = (name: Node): boolean =>
-      ts.isStringLiteral(name) && (BINDING_API.test(name.text) || imports.get(path)?.has(name.text) === true);
-    const escapes = (node: Node): boolean => {
-      if (ts.isImportDeclaration(node)) return node.importClause?.isTypeOnly !== true && !isKnown(node.moduleSpecifier);
-      if (ts.isExportDeclaration(node)) return !node.isTypeOnly && node.moduleSpecifier !== undefined && !isKnown(node.moduleSpecifier);
-      if (ts.isIdentifier(node)) return ESCAPES.has(node.text);
-      if (ts.isBinaryExpression(node) && /(?<![=!<>])=$/.test(ts.tokenToString(node.operatorToken.kind) ?? '') && isOfGlobal(node.left))
-        return true;
-      const isDynamic = node.kind === ts.SyntaxKind.ImportKeyword || ts.isMetaProperty(node) || ts.isExternalModuleReference(node);
-      return isDynamic || node.forEachChild(escapes) === true;
-    };
-    return snapshot.files.has(path) && !escapes(ts.createSourceFile(path, text, ts.ScriptTarget.ES2023));
+    const isKnown = (specifier: string): boolean => BINDING_API.test(specifier) || imports.get(path)?.has(specifier) === true;
+    return snapshot.files.has(path) && escapeIn(ts, path, text, isKnown) === undefined;
   });
 }
 

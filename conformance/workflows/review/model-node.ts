@@ -45,11 +45,11 @@ import {
   isLive,
   modelsOf,
   NO_PROPERTIES,
+  readsData,
   startedBinding,
 } from '../../runner/index-node.ts';
 import { getOrCompute, messageOf, oneLine, stopwatch } from '../../support/index.ts';
 import { isFile, type JobContext } from '../../support/index-node.ts';
-import { readsData } from './checks-node.ts';
 import { differenceOf, type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
 import {
   actionOf,

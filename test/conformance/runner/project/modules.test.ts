@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { constantValue } from '../../../../conformance/checker/index.ts';
 import type { Model } from '../../../../conformance/checker/published.ts';
-import { loadSharedModel } from '../../../../conformance/workflows/conform/modules.ts';
+import { loadSharedModel } from '../../../../conformance/runner/project/modules.ts';
 
 function load(n: number, { own = 10, extended = 100 } = {}): Model {
   const spec = { path: 'Top.tla', text: `---- MODULE Top ----\nEXTENDS Part\nCONSTANT N\nSum == N + ${own} + Extended\n====` };

@@ -1,0 +1,87 @@
+/** Describes what a result depends on, so that `--cache` can tell whether the result still holds. */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, sep } from 'node:path';
+import { getOrCompute } from './collections.ts';
+import { packageOf } from './package.ts';
+import { toJson } from './shards.ts';
+import { isBuilt } from './threads.ts';
+
+/** A digest, and the change times of the files that it covers. A string instead says why the inputs are not all known. */
+export type Inputs = { readonly digest: string; readonly times: ReadonlyMap<string, number | undefined> } | string;
+
+export function sha256(data: string | Uint8Array): string {
+  return createHash('sha256').update(data).digest('hex');
+}
+
+export function changeTime(file: string): number | undefined {
+  return statSync(file, { throwIfNoEntry: false })?.ctimeMs;
+}
+
+/** @param data plain data, which includes the content of `files` @param files absolute paths */
+export function inputsOf(cwd: string, data: unknown, files: readonly string[] = []): Inputs {
+  return { digest: sha256(toPortable(cwd, data)), times: new Map(files.map((file) => [file, changeTime(file)])) };
+}
+
+/** The two folders that may be elsewhere in the next run, longest first. JSON never contains the marks that stand for them. */
+function marks(cwd: string): readonly (readonly [path: string, mark: string])[] {
+  const inJson = (folder: string): string => JSON.stringify(join(folder, sep)).slice(1, -1);
+  return [[inJson(packageOf().root), '\u0001'] as const, [inJson(cwd), '\u0002'] as const].sort(([a], [b]) => b.length - a.length);
+}
+
+/** JSON that stays the same if the project or Lockstep moves to another folder. */
+export function toPortable(cwd: string, data: unknown): string {
+  return marks(cwd).reduce((text, [path, mark]) => text.replaceAll(path, mark), toJson(data));
+}
+
+export function fromPortable(cwd: string, portable: string): string {
+  return marks(cwd).reduce((text, [path, mark]) => text.replaceAll(mark, () => path), portable);
+}
+
+/** The folders of Lockstep's `dist/` that the commands run. Other packages are taken whole. */
+export const BUILT: readonly string[] = ['src', 'conformance', 'chunks'];
+
+const digests = new Map<string, string>();
+
+/** A digest of the JavaScript in a package's `dist/`. It is computed once, because a process loads a module only once. */
+export function distDigest(root: string, folders: readonly string[] = ['.']): string {
+  return getOrCompute(digests, root, () => {
+    const below = (folder: string): readonly string[] =>
+      readdirSync(join(root, 'dist', folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name));
+    const names = folders.flatMap(below).filter((name) => /\.[cm]?js$/.test(name));
+    return sha256(names.sort().reduce((all, name) => `${all}${name} ${sha256(readFileSync(join(root, 'dist', name)))}\n`, ''));
+  });
+}
+
+/** The build writes this file. Its digests of the sources tell the protocols apart, which the bundled files do not. */
+export const BUILD_RECORD = 'dist/digests.json';
+
+export interface BuildRecord {
+  /** The `distDigest` of the files that were built from these sources. */
+  readonly built: string;
+  readonly engine: string;
+  readonly protocols: Readonly<Record<string, string>>;
+}
+
+/** The installed packages that compile a binding or run a protocol. */
+function dependencyDigests(): readonly (string | undefined)[] {
+  return ['immer', 'ts-pattern', 'jiti'].map((name) => {
+    const folders = createRequire(import.meta.url).resolve.paths(name) ?? [];
+    const root = folders.map((folder) => join(folder, name)).find((folder) => existsSync(join(folder, 'dist')));
+    return root && distDigest(root);
+  });
+}
+
+/** Lockstep's own code, and the Node.js that runs it. @param protocol the built-in protocol that runs too, such as `raft` or `raft/step` */
+export function buildInputs(cwd: string, protocol?: string): Inputs {
+  const { root } = packageOf();
+  const file = join(root, BUILD_RECORD);
+  if (!isBuilt() || !existsSync(file)) return 'Lockstep does not run from a complete build';
+  const { built, engine, protocols }: BuildRecord = JSON.parse(readFileSync(file, 'utf8'));
+  const running = distDigest(root, BUILT);
+  const own = protocol && (protocols[protocol.split('/')[0] ?? ''] ?? running);
+  const node = [process.version, process.platform, process.arch, process.env.NODE_ENV, process.env.NODE_OPTIONS];
+  // The record does not describe a build that was patched afterwards.
+  return inputsOf(cwd, [running === built ? [engine, own] : running, dependencyDigests(), node], [file]);
+}
