@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
 import { decodeText, messageOf } from '../../support/index.ts';
 import { BUILT, distDigest, type Inputs, inputsOf, pathIn } from '../../support/index-node.ts';
-import { type Compiler, loadCompiler, type Node } from './sources-node.ts';
+import { type Compiler, INSTALL, loadCompiler, type Node } from './sources-node.ts';
 
 /** The globals through which a module can reach files, the environment, the clock, or state that other modules share. */
 const GLOBALS: ReadonlySet<string> = new Set(
@@ -65,7 +65,9 @@ export async function codeInputs(cwd: string, path: string): Promise<Inputs> {
   if (/--(import|require|[\w-]*loader)\b|(^|\s)-r\b/.test(process.env.NODE_OPTIONS ?? '')) return 'NODE_OPTIONS loads other code';
   try {
     const entry = realpathSync(resolve(cwd, path));
-    const [ts, tsconfig] = [await loadCompiler(dirname(entry)), readTsconfig(dirname(entry))];
+    const ts = await loadCompiler(dirname(entry)).catch(() => undefined);
+    if (ts === undefined) return `reading the code needs the package typescript. Run: ${INSTALL}`;
+    const tsconfig = readTsconfig(dirname(entry));
     // Node ignores the `paths` of a tsconfig.json, and either Node or the compiler may load a module.
     const resolvers = await Promise.all([...new Set([tsconfig?.path, undefined])].map((one) => resolverFor(dirname(entry), one)));
     const files = new Set([entry]);

@@ -46,7 +46,7 @@ export interface Sources {
 }
 
 /** The compiler's API is missing from version 7. */
-const INSTALL = 'npm install --save-dev typescript@6';
+export const INSTALL = 'npm install --save-dev typescript@6';
 
 /** Loads the compiler that is installed beside Lockstep, or else the project's. @throws MutationSetupError if neither can be used */
 export async function loadCompiler(project: string = process.cwd()): Promise<Compiler> {

@@ -16,19 +16,16 @@ export function wordOf({ relation, result, tracesOnly }: ModelReport): string {
 }
 
 export function claim(report: ConformReport, colors: Colors): string {
-  return `${verdictText(report, colors)}${cachedText(report.models, 'model')}`;
-}
-
-function verdictText(report: ConformReport, colors: Colors): string {
   const { verdict, models, message } = report;
-  const bounds = boundsOf(models);
+  const cached = cachedText(models, 'model');
+  const bounds = `${cached} ${boundsOf(models)}`.trimStart();
   const [states, transitions] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
   if (verdict === 'divergent') {
     const oneWay = models.find((m) => m.result.verdict === 'divergent')?.relation === 'refines';
     const sides = oneWay ? 'The code does not refine the specification' : 'Specification and code differ';
     const rejected = models.every((m) => m.tracesOnly) ? 'The code differs from a trace' : 'A trace was rejected';
     const what = models.some((m) => m.divergence !== undefined) ? sides : rejected;
-    return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.`;
+    return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.${cached}`;
   }
   if (violationOf(report) !== undefined) {
     const isOfKit = models.find((m) => m.result.violation !== undefined)?.kit !== undefined;
@@ -42,7 +39,7 @@ function verdictText(report: ConformReport, colors: Colors): string {
   }
   const kits = models.flatMap((m) => (m.kit === undefined ? [] : [`${colors.green(colors.bold('TESTED'))} ${kitText(m, m.kit)}`]));
   const others = models.filter((m) => m.kit === undefined);
-  if (kits.length > 0) return [...kits, ...(others.length === 0 ? [] : [verdictText({ ...report, models: others }, colors)])].join(' ');
+  if (kits.length > 0) return [...kits, ...(others.length === 0 ? [] : [claim({ ...report, models: others }, colors)])].join(' ');
   const all = models.filter((m) => m.walked === undefined);
   const searched = all.filter((m) => wordOf(m) !== 'tested');
   const groups = [
