@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { type TestContext, vi } from 'vitest';
 import type { Engine } from '../../../conformance/engines/engine.ts';
-import { openEngine } from '../../../conformance/engines/launch/open.ts';
+import { type Opened, openEngine } from '../../../conformance/engines/launch/open.ts';
 import { isRelease17 } from '../../../conformance/engines/tlc/transcript.ts';
 
 declare module 'vitest' {
@@ -16,12 +16,15 @@ declare module 'vitest' {
   }
 }
 
-/** The TLC of TLA2TOOLS_JAR. */
+let tlc: Promise<Opened> | undefined;
+
+/** The TLC of TLA2TOOLS_JAR. It is opened only once, because that starts Java. */
 export async function realTlc(ctx: TestContext): Promise<Engine> {
   if ((process.env.TLA2TOOLS_JAR ?? '') === '') lacks(ctx, 'no TLC');
   // The tests' models are tiny, so Java's optimizing compiler would waste a third of the processor time.
   vi.stubEnv('JAVA_TOOL_OPTIONS', '-XX:TieredStopAtLevel=1');
-  const opened = await openEngine('tlc', process.env);
+  tlc ??= openEngine('tlc', process.env);
+  const opened = await tlc;
   if ('why' in opened) throw new Error(opened.why);
   return opened.engine;
 }
