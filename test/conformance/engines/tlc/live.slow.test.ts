@@ -46,6 +46,8 @@ const MISSING_IN_17: Readonly<Record<string, object>> = {
   'property-initial': { warnings: [] },
   'simulate-deadlock': { runs: undefined },
 };
+/** After a deadlock, TLC's worker starts more behaviours until it is stopped. So the number of states is certain only with one behaviour. */
+const ONE_BEHAVIOUR = { name: 'simulate-deadlock', ask: { simulate: { runs: 1, depth: 6, seed: 1 } }, counts: { generated: 2 } };
 const WITH_POSTCONDITION = ['ends', 'post'];
 
 /** The processes whose command line has this text. */
@@ -60,14 +62,16 @@ describe('a real TLC', () => {
     'an installed TLC gives the same result as the TLC output saved in the fixtures (case: %s)',
     async ([, r], ctx) => {
       const tlc = await realTlc(ctx);
-      const [answer, old] = [await tlc.check(questionOf(r)), isRelease17(tlc)];
+      const old = isRelease17(tlc);
+      const single = old && r.name === ONE_BEHAVIOUR.name ? ONE_BEHAVIOUR : undefined;
+      const answer = await tlc.check({ ...questionOf(r), ...single?.ask });
       if (old && WITH_POSTCONDITION.includes(r.name)) {
         expect(answer).toMatchObject({ verdict: 'error', error: { errorClass: 'unsupported', loc: { line: 3 } } });
         expect(answer.message).toMatch(/^TLC 1\.7 does not support POSTCONDITION/);
         return;
       }
       const recorded = answerTo(old ? linesOf(r).map(as17) : linesOf(r), r.exit, questionOf(r), await modelOf(r));
-      expect(lasting(answer)).toEqual({ ...lasting(recorded), ...(old ? MISSING_IN_17[r.name] : {}) });
+      expect(lasting(answer)).toEqual({ ...lasting(recorded), ...(old ? MISSING_IN_17[r.name] : {}), ...single?.counts });
     },
   );
 
