@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import { LANGUAGES } from '../conformance/workflows/init/language.ts';
 import { deadReferences } from './site/shipped.ts';
 
@@ -131,9 +132,9 @@ export function beginProject({ run }: User): void {
 }
 
 /**
- * Installs the package from a folder, a tarball and a git URL, each into an empty project, and tries the documented features there. The folder is a fresh
- * clone, so only committed files count. Installing builds it, and that build is packed and checked with publint and attw. The three installations share an npm
- * cache that starts empty. The commands are not repeated if git and the tarball give the same files.
+ * Packs a fresh clone, so that only committed files count, and checks the tarball with publint and attw. Then installs it into an empty project, and tries
+ * the documented features there. `--all-sources` also installs from the clone's folder and from its git URL. The installations share an npm cache that starts
+ * empty. The commands are not repeated if git and the tarball give the same files.
  */
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -198,7 +199,7 @@ function checkManual({ folder }: User): void {
     throw new Error(['The package lacks these targets (see "Writing the manual" in docs/development.md):', ...dead].join('\n'));
 }
 
-async function main(place: string): Promise<void> {
+async function main(place: string, allSources: boolean): Promise<void> {
   const began = Date.now();
   const say = (text: string): void => console.log(`${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s  ${text}`);
   const clone = join(place, 'clone');
@@ -226,20 +227,21 @@ async function main(place: string): Promise<void> {
     say(`${way}: the command used`);
     return user;
   };
-  await use('folder', clone);
+  if (allSources) await use('folder', clone);
   const packed = pack(clone, place);
   say('packed');
   lint(packed);
   say('looked at');
   beginProject(await use('tarball', packed));
   say('tarball: a project begun');
-  await use('git', '--allow-git=root', `git+${pathToFileURL(clone)}`);
+  if (allSources) await use('git', '--allow-git=root', `git+${pathToFileURL(clone)}`);
 }
 
+const { values } = parseArgs({ options: { 'all-sources': { type: 'boolean', default: false } } });
 // The real path, because the loader resolves links and a linked temporary directory must not lead back here.
 const place = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-package-')));
 try {
-  await main(place);
+  await main(place, values['all-sources']);
 } finally {
   rmSync(place, { recursive: true, force: true });
 }

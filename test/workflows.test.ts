@@ -238,6 +238,11 @@ describe('the nightly workflow', () => {
     for (const share of shares.filter(([first]) => first?.part === 'tlc')) expect(tlcMinutes(share)).toBeLessThan(limit);
   });
 
+  it.each(['nightly.yml', 'release.yml'])('%s installs the package from a folder and from git, which a push does not', (name) => {
+    const own = jobs.flatMap(([id, job]) => (id.startsWith(name) ? commands(job) : []));
+    expect(own).toContain('npm run -s package-check -- --all-sources');
+  });
+
   it('the nightly workflow uploads the folder with the traces of failed checks', () => {
     const path = nightly?.jobs.run?.steps.at(-1)?.with?.path;
     expect(resolve(String(path))).toBe(optionsOf([]).out);

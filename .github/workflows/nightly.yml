@@ -88,6 +88,26 @@ jobs:
           export TLA2TOOLS_JAR APALACHE_HOME
           git grep -lE 'real(Tlc|Apalache)' -- '*.slow.test.ts' | xargs npm run test:slow --
 
+  # A push installs only the tarball.
+  package:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        # Each comes with another version of npm.
+        node: ["20.19", "22", "24"]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci
+      - run: npm run -s package-check -- --all-sources
+
   list:
     runs-on: ubuntu-latest
     timeout-minutes: 10

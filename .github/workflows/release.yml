@@ -16,7 +16,7 @@ concurrency:
 jobs:
   pack:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v5
         with:
@@ -26,6 +26,7 @@ jobs:
           node-version: "24"
       - run: test "$(node --print 'require("./package.json").version')" = "${GITHUB_REF_NAME#v}"
       - run: npm ci
+      - run: npm run -s package-check -- --all-sources
       # The one place that says where this repository is. npm finds the address for defects and the home page from it.
       - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm pack
