@@ -18,9 +18,7 @@ async function simulate(walkModel: WalkModel, runs: number): Promise<void> {
   const { spec, config, depth, rare, guided } = walkModel;
   const { model } = await loadSpec(packageRoot(), spec, { config });
   expect(model.invariants.length, `${config} lists no invariant`).toBeGreaterThan(0);
-  // An audit takes longer than the walks. `conform` audits the steps of the same configurations, and `check spec/` audits the same properties.
-  const audit = guided ? 'sample' : 'off';
-  const { verdict, property, lengths } = simulateModel(model, { runs, depth, seed: SEED, rare, guided, audit });
+  const { verdict, property, lengths } = simulateModel(model, { runs, depth, seed: SEED, rare, guided });
   expect({ verdict, property }, shellLine(simulationArguments(walkModel, runs, SEED))).toEqual({ verdict: 'ok', property: undefined });
   // Behaviours that end at once would violate nothing either.
   expect(lengths?.mean).toBeGreaterThan(10);
