@@ -22,13 +22,16 @@ function filesBelow(folder: string, pattern: RegExp): readonly string[] {
     .sort();
 }
 
+/** Cargo and Python write these files among the sources, and they must not cause a new build. */
+const SOURCE = /^(?!Cargo\.lock$|.*\.pyc$)/;
+
 /** Hashes sizes and modification times, because reading all sources would be slower than many commands. */
 function fingerprint(): string {
   const hash = createHash('sha256');
   for (const path of [
     'package-lock.json',
     'scripts/build-explorer.ts',
-    ...['conformance', 'src', 'spec', 'scripts/bug-pages'].flatMap((folder) => filesBelow(folder, /./)),
+    ...['conformance', 'src', 'spec', 'scripts/bug-pages'].flatMap((folder) => filesBelow(folder, SOURCE)),
   ]) {
     const { size, mtimeMs } = statSync(join(root, path));
     hash.update(`${path} ${size} ${mtimeMs}\n`);
