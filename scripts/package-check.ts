@@ -134,7 +134,7 @@ export function beginProject({ run }: User): void {
 /**
  * Packs a fresh clone, so that only committed files count, and checks the tarball with publint and attw. Then installs it into an empty project, and tries
  * the documented features there. `--all-sources` also installs from the clone's folder and from its git URL. The installations share an npm cache that starts
- * empty. The commands are not repeated if git and the tarball give the same files.
+ * empty. The commands are not repeated if git and the tarball give the same files. `--built` packs this checkout's build instead of building again.
  */
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -144,8 +144,15 @@ function here(program: string, ...args: readonly string[]): void {
   execFileSync(program, args, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
 }
 
-function pack(clone: string, place: string): string {
-  execFileSync('npm', ['pack', '--silent', '--pack-destination', place], { cwd: clone, stdio: ['ignore', 'inherit', 'inherit'] });
+/** @param isBuilt whether `dist/` is up to date. It is then reused, unless the working tree differs from the commit. */
+function pack(clone: string, place: string, isBuilt: boolean): string {
+  const reuses = isBuilt && execFileSync('git', ['status', '--porcelain'], { cwd: root, encoding: 'utf8' }) === '';
+  // Commands that run at the same time add and delete files in dist/compiled.
+  if (reuses) cpSync(join(root, 'dist'), join(clone, 'dist'), { recursive: true, filter: (path) => path !== join(root, 'dist/compiled') });
+  execFileSync('npm', ['pack', '--silent', ...(reuses ? ['--ignore-scripts'] : []), '--pack-destination', place], {
+    cwd: clone,
+    stdio: ['ignore', 'inherit', 'inherit'],
+  });
   return join(place, `${manifest.name}-${manifest.version}.tgz`);
 }
 
@@ -199,7 +206,7 @@ function checkManual({ folder }: User): void {
     throw new Error(['The package lacks these targets (see "Writing the manual" in docs/development.md):', ...dead].join('\n'));
 }
 
-async function main(place: string, allSources: boolean): Promise<void> {
+async function main(place: string, allSources: boolean, isBuilt: boolean): Promise<void> {
   const began = Date.now();
   const say = (text: string): void => console.log(`${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s  ${text}`);
   const clone = join(place, 'clone');
@@ -228,7 +235,7 @@ async function main(place: string, allSources: boolean): Promise<void> {
     return user;
   };
   if (allSources) await use('folder', clone);
-  const packed = pack(clone, place);
+  const packed = pack(clone, place, isBuilt);
   say('packed');
   lint(packed);
   say('looked at');
@@ -237,11 +244,13 @@ async function main(place: string, allSources: boolean): Promise<void> {
   if (allSources) await use('git', '--allow-git=root', `git+${pathToFileURL(clone)}`);
 }
 
-const { values } = parseArgs({ options: { 'all-sources': { type: 'boolean', default: false } } });
+const { values } = parseArgs({
+  options: { 'all-sources': { type: 'boolean', default: false }, built: { type: 'boolean', default: false } },
+});
 // The real path, because the loader resolves links and a linked temporary directory must not lead back here.
 const place = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-package-')));
 try {
-  await main(place, values['all-sources']);
+  await main(place, values['all-sources'], values.built);
 } finally {
   rmSync(place, { recursive: true, force: true });
 }

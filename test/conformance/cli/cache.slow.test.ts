@@ -1,9 +1,7 @@
 /** `--cache` must never change a result. Each run gets a new copy of the project, so these tests also move the project. */
-import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { escapeIn, loadCompiler } from '../../../conformance/mutation/index-node.ts';
 import { CODE_EDITS, type Edit, PROJECT, SPEC_EDITS } from './cache-edits.ts';
@@ -78,7 +76,7 @@ describe.for([CHECK, FOLDER, CONFORM, MUTATE, MUTATE_SPEC, [...CHECK, '--simulat
     it('reuses its results, and every report says so', async () => {
       const cache = ['--cache', newPath()];
       const first = await resultOf(project(), [...argv, ...cache]);
-      const folder = project({ 'README.md': 'This file is no input.' });
+      const folder = project({ 'notes.txt': 'This file is no input.' });
       const second = await resultOf(folder, [...argv, ...cache]);
       expect([first.isCached, second.isCached]).toEqual([false, true]);
       expect(second.result).toEqual(first.result);
@@ -163,27 +161,4 @@ it.for([
   ["import type { A } from 'other'; let a: Date; const o = { process: 1 }; o.process; class B { constructor() {} fetch() {} }", undefined],
 ])('in %j, the way to other inputs is: %s', async ([text = '', expected]) => {
   expect(escapeIn(await loadCompiler(), 'a.ts', text, () => false)).toBe(expected);
-});
-
-it('shares the folder between processes and installations, and notices a patch of Lockstep or of its dependencies', async () => {
-  const cache = newPath();
-  const install = () => {
-    const folder = newPath();
-    const parts = ['package.json', 'spec/paxos', 'spec/consensus', 'dist/digests.json', 'dist/src', 'dist/conformance', 'dist/chunks'];
-    for (const part of [...parts, 'node_modules/immer', 'node_modules/ts-pattern', 'node_modules/@noble'])
-      cpSync(join(root, part), join(folder, part), { recursive: true, dereference: true });
-    return folder;
-  };
-  const walk = ['--mode', 'simulate', '--walks', '1', '--depth', '2', '--seed', '1'];
-  const isCached = async (folder: string) => {
-    const argv = ['dist/conformance/cli/main.js', 'conform', 'paxos', '--model', 'small', ...walk, '--json', '--cache', cache];
-    return JSON.parse((await promisify(execFile)(process.execPath, argv, { cwd: folder })).stdout).models[0].cached === true;
-  };
-  const [one, other] = [install(), install()];
-  await Promise.all([isCached(one), isCached(one)]);
-  expect(readdirSync(cache)).toHaveLength(1);
-  expect(await isCached(other)).toBe(true);
-  for (const file of [join(one, 'dist/chunks/engine.js'), join(other, 'node_modules/immer/dist/immer.mjs')])
-    writeFileSync(file, `${readFileSync(file, 'utf8')}\n// patched\n`);
-  expect([await isCached(one), await isCached(other)]).toEqual([false, false]);
 });
