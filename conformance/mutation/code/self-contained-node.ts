@@ -1,5 +1,5 @@
 /** Decides whether the imports of a user's code show everything that it depends on. `review` and `--cache` skip work only if they do. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
 import { decodeText, messageOf } from '../../support/index.ts';
@@ -64,6 +64,8 @@ export async function codeInputs(cwd: string, path: string): Promise<Inputs> {
   if (path.endsWith('.json')) return `${path} runs another program`;
   if (/--(import|require|[\w-]*loader)\b|(^|\s)-r\b/.test(process.env.NODE_OPTIONS ?? '')) return 'NODE_OPTIONS loads other code';
   try {
+    // `conform` would read the tsconfig.json beside the link, and `mutate` the one beside its target.
+    if (lstatSync(resolve(cwd, path)).isSymbolicLink()) return `${path} is a symbolic link`;
     const entry = realpathSync(resolve(cwd, path));
     const ts = await loadCompiler(dirname(entry)).catch(() => undefined);
     if (ts === undefined) return `reading the code needs the package typescript. Run: ${INSTALL}`;

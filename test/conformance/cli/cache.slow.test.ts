@@ -111,6 +111,13 @@ it.for([
   expect(err).toContain(note);
 });
 
+it('stores nothing for a binding that is a symbolic link', async () => {
+  const folder = project();
+  symlinkSync('binding.mjs', join(folder.path, 'linked.mjs'));
+  const { code, err } = await folder.run(['conform', './linked.mjs', '--cache', 'cache']);
+  expect([code, err]).toEqual([0, 'Not cached: ./linked.mjs is a symbolic link\n']);
+});
+
 it('judges vacuity across a folder in the same way if only some results are stored', async () => {
   // One client cannot hold the lock and wait for it, so only the model with two clients tests this invariant.
   const spec = PROJECT['Lock.tla']?.replace('====', 'Other == (holder # None /\\ waiting # {}) => waiting # {holder}\n====') ?? '';
