@@ -193,6 +193,8 @@ export interface Answer {
   /** Set by the embedded engine once a search has started. */
   readonly search?: SearchDetails;
   readonly warnings?: readonly string[];
+  /** As in `Engine`. If it is set, the verdict `ok` proves nothing. It is also one of the warnings. */
+  readonly unsound?: string;
   /** Set if the answer came from `--cache`. */
   readonly cached?: true;
   /** The exit code of the engine itself, which may differ from ours for the same verdict (docs/adr/0005). */
@@ -208,6 +210,8 @@ export function checksNamed(kind: string, formulas: readonly { readonly name: st
 export interface Engine {
   readonly name: EngineName;
   readonly version: string;
+  /** Why this version can give a wrong verdict, and which one to use instead. */
+  readonly unsound?: string | undefined;
   readonly capabilities: Capabilities;
   /** Checks a model. Errors in the model are part of the answer. @throws EngineFailure if the checker itself fails */
   check(question: Question): Promise<Answer>;

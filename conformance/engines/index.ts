@@ -1,5 +1,4 @@
 /** Runs Lockstep's checker, TLC and Apalache. These exports also run in a browser. */
-export { unsoundness } from './apalache/version.ts';
 export { withAlgorithmPlaces } from './embedded/algorithm-errors.ts';
 export { answerOf, itfTraceOf } from './embedded/answer.ts';
 export {

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
-import { ENGINE_NAMES, type Engine, type EngineName, unsoundness } from '../../engines/index.ts';
+import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/index.ts';
 import { type Colors, colorsFor, isUserProject } from '../../runner/index-node.ts';
 import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
 import { lockstepCommand, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
@@ -105,8 +105,7 @@ export async function run(host: Host, names: readonly string[], flags: Crosschec
   const symbolic = engines.some(({ name }) => name === 'apalache');
   const subjects = named.filter(({ run }) => symbolic || run === undefined);
   if (flags.json !== true) for (const { name, why } of absent) io.err(`${name} is not available: ${why}\n`);
-  const unsound = unsoundness(engines.find(({ name }) => name === 'apalache')?.version);
-  if (unsound !== undefined) io.err(`Warning: ${unsound}\n`);
+  for (const { unsound } of engines) if (unsound !== undefined) io.err(`Warning: ${unsound}\n`);
   const soFar: Report[] = [];
   const summary = (reports: readonly Report[], verdict: CrosscheckVerdict): Summary => ({
     verdict,
@@ -196,7 +195,7 @@ function crosscheckDocument(summary: Summary): unknown {
   return {
     verdict,
     engines: Object.fromEntries([
-      ...engines.map(({ name, version }) => [name, { version }]),
+      ...engines.map(({ name, version, unsound }) => [name, { version, unsound }]),
       ...absent.map(({ name, why, failed }) => [name, { absent: why, ...(failed ? { failed } : {}) }]),
     ]),
     models: reports.map(({ subject, verdict: own, outcomes, differences, compared, graph }) => ({
@@ -279,14 +278,22 @@ function cells(outcome: Outcome | undefined): readonly string[] {
   return [verdict, number(distinct), outcome.bounded ? steps : number(depth), duration(seconds)];
 }
 
-function remarks({ subject, outcomes, differences, graph }: Report, { repeat }: Summary): readonly string[] {
+function remarks({ subject, outcomes, differences, graph }: Report, { repeat, engines }: Summary): readonly string[] {
   const noGraph = graph !== undefined && 'why' in graph ? [`${subject.name}: graphs were not compared: ${graph.why}`] : [];
   const words = [...noGraph, ...answersOf(subject, outcomes)];
   if (differences.length === 0) return words;
   const asked = ENGINE_NAMES.filter((name) => outcomes[name]?.kind === 'answer');
+  // An engine is no suspect if another source says the same.
+  const isAlone = (name: EngineName): boolean =>
+    differences.some(({ field, values }) => {
+      const all = Object.assign({}, ...differences.filter((other) => other.field === field).map((other) => other.values), values);
+      return Object.values(all).filter((value) => value === values[name]).length === 1;
+    });
+  const suspects = engines.filter(({ name, unsound }) => unsound !== undefined && isAlone(name));
   return [
     ...words,
     ...differences.map((difference) => `${subject.name}: ${FIELD_WORDS[difference.field]} differs: ${differenceText(difference)}`),
+    ...suspects.map(({ unsound }) => `${subject.name}: a possible cause: ${unsound}`),
     ...asked.map((name) => `  ${repeat(subject, name)}`),
   ];
 }
@@ -335,10 +342,10 @@ function agreement(reports: readonly Report[]): string {
 function claim(summary: Summary): string {
   const { verdict, reports, engines, absent, planned, workers, bound } = summary;
   const count = (wanted: CrosscheckVerdict): number => reports.filter((r) => r.verdict === wanted).length;
-  const told = engines.map(({ name, version, capabilities }) => {
+  const told = engines.map(({ name, version, unsound, capabilities }) => {
     const answered = reports.filter((r) => r.compared.includes(name)).length;
     const within = capabilities.check === 'bounded' ? ` within ${counted(bound, 'step')}` : '';
-    return `${name} ${version} (${answered} of ${counted(planned, 'model')}${within})`;
+    return `${name} ${version} (${answered} of ${counted(planned, 'model')}${within}${unsound === undefined ? '' : '; this version can miss violations'})`;
   });
   const missing = absent.length === 0 ? '' : ` Not installed: ${absent.map(({ name }) => name).join(', ')}.`;
   const threads =

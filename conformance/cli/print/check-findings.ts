@@ -88,7 +88,14 @@ function searchFindings(suite: string, answer: Answer, subject: Subject, { bound
       const checked = items.filter((item) => covers(answer, item === DEADLOCK ? 'deadlock' : item.name));
       const passedOver = items.filter((item) => !checked.includes(item));
       const passed = [search, ...checked].map((item): Finding => ({ ...of(item, item === search ? seconds : 0), verdict: 'passed' }));
-      return [...passed, ...passedOver.map(undecided(`${ENGINE_TITLES[answer.engine]} did not check it`))];
+      const doubts = (answer.unsound === undefined ? [] : [answer.unsound]).map((message) =>
+        problemFinding({ suite, name: 'the version of the engine', seconds: 0 }, 'noted', {
+          rule: 'unsound',
+          message,
+          places: [{ file: subject.spec, line: 1 }],
+        }),
+      );
+      return [...passed, ...passedOver.map(undecided(`${ENGINE_TITLES[answer.engine]} did not check it`)), ...doubts];
     }
     case 'incomplete': {
       const problem = problemOf(answer, subject);

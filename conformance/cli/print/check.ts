@@ -81,6 +81,7 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     depth: answer.depth ?? null,
     complete,
     unchecked: answer.unchecked,
+    unsound: answer.unsound,
     seconds: roundSeconds(answer.seconds),
     cached: answer.cached,
     ...(search === undefined ? {} : { queue: search.queue, initial: search.initial }),

@@ -8,12 +8,12 @@ import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../tra
 import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
 import { shippedFolders } from '../shipped.ts';
+import { apalacheUnsoundness, withUnsoundness } from '../unsound.ts';
 import { type Apalache, apalache, type LaunchOptions, type Result, type RunOptions } from './index.ts';
 import { type CheckOptions, DEFAULT_LENGTH } from './options.ts';
 import type { ApalacheTrace, CheckOutcome, Complaint, Refusal } from './outcome.ts';
 import { isEmptySet, stageConstants, stageModules } from './staging.ts';
 import { type DeclaredTypes, declaredTypes } from './types.ts';
-import { unsoundness } from './version.ts';
 
 interface ApalacheEngineOptions extends LaunchOptions, ByName {}
 
@@ -25,16 +25,14 @@ interface ApalacheEngineOptions extends LaunchOptions, ByName {}
  */
 export async function apalacheEngine(path: string, options: ApalacheEngineOptions = {}): Promise<Engine> {
   const program = apalache(path, options);
-  const version = await program.version();
-  const unsound = unsoundness(version);
+  const version = await program.version({ limits: { seconds: 60 } });
+  const unsound = apalacheUnsoundness(version);
   return {
     name: 'apalache',
     version,
+    unsound,
     capabilities: { check: 'bounded', simulate: true, liveness: false, counts: false, actionNames: false, coverage: false },
-    check: async (question) => ({
-      ...(await ask(program, version, options, question)),
-      ...(unsound === undefined ? {} : { warnings: [unsound] }),
-    }),
+    check: async (question) => withUnsoundness(await ask(program, version, options, question), unsound),
   };
 }
 

@@ -9,6 +9,7 @@
  * ```
  */
 
+import { apalacheUnsoundness } from '../unsound.ts';
 import {
   type CheckOptions,
   type CommonOptions,
@@ -23,7 +24,6 @@ import {
 } from './options.ts';
 import { type CheckOutcome, checkOutcome, failure, parseOutcome, readLog, typecheckOutcome, type Unchecked } from './outcome.ts';
 import { contained, type LaunchOptions, launcherOf, outputTo, type Run, type RunOptions, runApalache, specFile } from './run.ts';
-import { unsoundness } from './version.ts';
 
 export { EngineFailure } from '../engine.ts';
 export type { Cut, Limits } from '../process/guarded.ts';
@@ -117,7 +117,7 @@ export function apalache(path: string, launch: LaunchOptions = {}): Apalache {
 
 function resultOf<T>(run: Run, outcome: T): Result<T> {
   const { version, messages } = readLog(run.stdout);
-  const warnings = [...messages.filter(({ level }) => level === 'W').map(({ line }) => line), unsoundness(version)];
+  const warnings = [...messages.filter(({ level }) => level === 'W').map(({ line }) => line), apalacheUnsoundness(version)];
   return { outcome, version, warnings: warnings.filter((text) => text !== undefined), seconds: run.seconds };
 }
 

@@ -17,7 +17,7 @@ export async function checkDistributed(tlc: Installed, asked: Question, address:
   if (!isRelease17(tlc))
     throw usageError(
       `--distributed needs TLC 1.7.4, but ${tlc.classPath} is version ${tlc.version}. The distributed mode is broken in TLC's builds of 2026. ` +
-        `Run ${lockstepCommand()} engines install tlc, and unset TLA2TOOLS_JAR.`,
+        `Run ${lockstepCommand()} engines install tlc, and set TLA2TOOLS_JAR to the jar that it installs.`,
     );
   const unsupported = model === undefined ? [] : unsupportedParts(model);
   if (unsupported.length > 0)

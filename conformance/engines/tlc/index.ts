@@ -6,6 +6,7 @@ import { TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { type Answer, type Engine, EngineFailure, type Question, type StateGraph } from '../engine.ts';
 import { ofEngine, runProgram, withScratch } from '../process/guarded.ts';
+import { tlcUnsoundness, withUnsoundness } from '../unsound.ts';
 import { answerOf, ownModel } from './answer.ts';
 import { checkDistributed } from './distributed.ts';
 import { GRAPH, type Installed, MAIN, runTlc, Tail, type TlcOptions } from './run.ts';
@@ -28,11 +29,13 @@ export async function tlcEngine(options: TlcOptions): Promise<Engine> {
     throw new EngineFailure('tlc', `${classPath} holds no TLC that ${java} can run`, tail.text());
   }
   const installed: Installed = { ...options, version, explains: help.includes('-noGenerateSpecTE') };
+  const unsound = tlcUnsoundness(version, help);
   return {
     name: 'tlc',
     version,
+    unsound,
     capabilities: { check: 'exhaustive', simulate: true, liveness: true, counts: true, actionNames: true, coverage: true },
-    check: (question) => ofEngine('tlc', check(installed, question)),
+    check: async (question) => withUnsoundness(await ofEngine('tlc', check(installed, question)), unsound),
   };
 }
 

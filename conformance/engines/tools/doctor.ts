@@ -1,19 +1,20 @@
 /** Diagnoses and installs the engines. An engine counts as working only after it has responded. */
 
 import { randomUUID } from 'node:crypto';
-import { copyFileSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { isRegularFile, lockstepCommand, packageOf, reason } from '../../support/index-node.ts';
-import { unsoundness } from '../apalache/version.ts';
-import type { EngineName } from '../engine.ts';
-import { CannotStart, type Command, runProgram } from '../process/guarded.ts';
+import { apalacheEngine } from '../apalache/engine.ts';
+import { EngineFailure, type EngineName } from '../engine.ts';
+import { tlcEngine } from '../tlc/index.ts';
 import { type DownloadOptions, download, InstallError, isRunning, mismatch, sha256 } from './download.ts';
 import {
   type Environment,
   enginesFolder,
   type Found,
+  installedTlc,
   type Java,
   locateApalache,
   locateJava,
@@ -35,7 +36,7 @@ export interface Finding {
   readonly origin?: Found['origin'];
   /** The version that the program reports. */
   readonly version?: string;
-  /** Whether its files match the lock file. The user may have installed another version. */
+  /** Whether its files match the lock file, or the digest that the user gave at installation. */
   readonly checksum?: 'as pinned' | 'not the pinned one';
   /** A known fault of a version that otherwise works. */
   readonly warning?: string;
@@ -46,12 +47,15 @@ export interface Finding {
   readonly remedy?: string;
 }
 
-const SECONDS = 60;
-
 /** Diagnoses the embedded engine, Java, TLC and Apalache. */
 export async function examine(env: Environment, lock: ToolsLock = pinnedTools()): Promise<readonly Finding[]> {
   const java = await locateJava(env);
-  return [await embedded(), javaFinding(java, lock), await tool('tlc', env, lock, java), await tool('apalache', env, lock, java)];
+  return [
+    await embedded(),
+    javaFinding(java, lock),
+    await examineTool('tlc', env, java, lock),
+    await examineTool('apalache', env, java, lock),
+  ];
 }
 
 /** A model with two states. */
@@ -89,9 +93,15 @@ const COST = {
   apalache: 'there are no symbolic checks, no checks of inductive invariants, and crosscheck cannot compare with it',
 } as const;
 
-async function tool(name: ToolName, env: Environment, lock: ToolsLock, java: Java | undefined): Promise<Finding> {
-  const pinned = lock[name];
-  const install = `${lockstepCommand()} engines install ${name}`;
+/** Diagnoses the TLC or Apalache that a check would use. */
+export async function examineTool(
+  name: ToolName,
+  env: Environment,
+  java: Java | undefined,
+  lock: ToolsLock = pinnedTools(),
+): Promise<Finding> {
+  const pinned = name === 'tlc' && !env.TLA2TOOLS_JAR ? installedTlc(env, lock) : lock[name];
+  const install = `${lockstepCommand()} engines install ${name}${pinned.isOwn ? ` --from FILE --sha256 ${pinned.sha256}` : ''}`;
   const remedy = `${install}, or ${name === 'tlc' ? 'set TLA2TOOLS_JAR to a tla2tools.jar' : 'set APALACHE_HOME to its folder'}`;
   const cost = COST[name];
   const damaged = (how: string | undefined): Finding => ({
@@ -110,7 +120,7 @@ async function tool(name: ToolName, env: Environment, lock: ToolsLock, java: Jav
   }
   if (found === undefined) {
     const folder = toolFolder(enginesFolder(env), name, pinned);
-    if (statSync(folder, { throwIfNoEntry: false }) === undefined) return { name, state: 'missing', cost, remedy };
+    if (!existsSync(folder)) return { name, state: 'missing', cost, remedy };
     return { ...damaged(await damageOf(folder, pinned)), path: folder, origin: 'installed' };
   }
   const difference = await differenceOf(name, found, pinned);
@@ -118,9 +128,7 @@ async function tool(name: ToolName, env: Environment, lock: ToolsLock, java: Jav
   const place = { name, ...found, checksum } as const;
   if (found.origin === 'installed' && difference !== undefined) return { ...place, ...damaged(difference) };
   const answer = await asked(name, found, pinned, checksum === 'as pinned', java);
-  if (!('version' in answer)) return { ...place, state: 'broken', problem: answer.problem, cost, remedy: answer.remedy ?? remedy };
-  const warning = name === 'apalache' ? unsoundness(answer.version) : undefined;
-  return { ...place, state: 'works', version: answer.version, ...(warning === undefined ? {} : { warning }) };
+  return 'version' in answer ? { ...place, state: 'works', ...answer } : { ...place, state: 'broken', cost, remedy, ...answer };
 }
 
 /** Describes how a tool differs from the pinned version. Returns `undefined` if it matches. */
@@ -131,38 +139,24 @@ async function differenceOf(name: ToolName, found: Found, pinned: PinnedTool): P
   return digest === pinned.sha256 ? undefined : `its SHA-256 is ${digest} and must be ${pinned.sha256}`;
 }
 
-type Answer = { readonly version: string } | { readonly problem: string; readonly remedy?: string };
+type Answer = { readonly version: string; readonly warning?: string } | { readonly problem: string; readonly remedy?: string };
 
-/** Asks the program for its version. */
+/** Opens the engine as a check does, which asks it for its version. */
 async function asked(name: ToolName, found: Found, pinned: PinnedTool, isPinned: boolean, java: Java | undefined): Promise<Answer> {
   const remedy = `install Java ${pinned.java} or later`;
   if (java === undefined) return { problem: 'there is no Java to run it with', remedy };
   if (isPinned && java.major < pinned.java)
     return { problem: `it needs Java ${pinned.java}, and ${java.program} is ${java.version}`, remedy };
   try {
-    const { exit, cut, stdout, stderr } = await runProgram(versionCommand(name, found, java), {
-      limits: { seconds: SECONDS, outputBytes: 1e6 },
-    });
-    if (cut !== undefined) return { problem: `it did not say its version: ${cut}` };
-    // TLC prints its version, and then fails because no specification was given.
-    const [, version] = (name === 'tlc' ? /^TLC2 Version (.+)$/m : /^(\d+\.\d+\.\d+\S*)/m).exec(stdout) ?? [];
-    if (version !== undefined && (name === 'tlc' || exit === 0)) return { version: version.trim() };
-    const said = (stderr.trim() || stdout.trim()).split('\n')[0] ?? '';
-    return { problem: `it does not say its version${said === '' ? '' : `, but: ${said}`} (Java ${java.version})` };
+    const { version, unsound } = await (name === 'tlc'
+      ? tlcEngine({ java: java.program, classPath: found.path })
+      : apalacheEngine(found.path, { java: java.program }));
+    return unsound === undefined ? { version } : { version, warning: unsound };
   } catch (error) {
-    if (error instanceof CannotStart) return { problem: error.message };
-    throw error;
+    if (!(error instanceof EngineFailure)) throw error;
+    const said = error.output.trim().split('\n')[0] || error.message;
+    return { problem: `it does not say its version, but: ${said} (Java ${java.version})` };
   }
-}
-
-function versionCommand(name: ToolName, found: Found, java: Java): Command {
-  // Without this option, a killed Java leaves a file in the system's temporary folder.
-  const quiet = '-XX:-UsePerfData';
-  if (name === 'tlc') return { program: java.program, args: [quiet, '-cp', found.path, 'tlc2.TLC'] };
-  const { PATH = '' } = process.env;
-  const launcher = found.origin === 'PATH' ? found.path : join(found.path, 'bin', 'apalache-mc');
-  const jar = found.origin === 'PATH' ? {} : { APALACHE_JAR: undefined };
-  return { program: launcher, args: ['version'], env: { ...jar, JVM_ARGS: quiet, PATH: `${dirname(java.program)}${delimiter}${PATH}` } };
 }
 
 export interface InstallOptions extends DownloadOptions {
@@ -195,7 +189,8 @@ async function install(name: ToolName, tool: PinnedTool, folder: string, options
   const target = toolFolder(folder, name, tool);
   const damage = await damageOf(target, tool);
   if (damage === undefined) return { path: target, done: 'already there' };
-  const replaces = statSync(target, { throwIfNoEntry: false }) !== undefined;
+  // Another build of the user's is replaced too, but is not damaged.
+  const replaces = existsSync(tool.isOwn ? join(target, ...Object.keys(tool.files)) : target);
   if (replaces) options.onNote?.(`What is in ${target} is damaged (${damage}) and is replaced`);
   sweep(folder);
   const staging = stagingFolder(folder);
@@ -233,7 +228,8 @@ async function taken(path: string, tool: PinnedTool): Promise<string> {
   if (!isRegularFile(path)) throw new InstallError(`The file ${path} cannot be read: there is no such file`);
   const wrong = await mismatch(path, tool);
   if (wrong === undefined) return path;
-  throw new InstallError(`${path} is not ${tool.title} ${tool.version}: ${wrong}. It must be the file of ${tool.url}.`);
+  const advice = ` It must be the file of ${tool.url}.${tool.unpack === 'file' ? ' To install another build, add --sha256.' : ''}`;
+  throw new InstallError(`${path} is not ${tool.title} ${tool.version}: ${wrong}.${tool.isOwn ? '' : advice}`);
 }
 
 function unpack(archive: string, tool: PinnedTool, staging: string): void {

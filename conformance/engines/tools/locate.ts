@@ -1,10 +1,10 @@
 /** Finds the external engines. It tries environment variables, then the folder of `lockstep engines install`, then PATH. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../../checker/index.ts';
-import { isRegularFile } from '../../support/index-node.ts';
+import { isFolder, isRegularFile } from '../../support/index-node.ts';
 import { runProgram } from '../process/guarded.ts';
 import lock from './tools.lock.json' with { type: 'json' };
 
@@ -70,8 +70,9 @@ export async function locateJava(env: Environment): Promise<Java | undefined> {
 export function locateTlc(env: Environment, lock: ToolsLock = pinnedTools()): Found | undefined {
   const named = env.TLA2TOOLS_JAR;
   if (named !== undefined && named !== '') return { path: classPath(named), origin: 'TLA2TOOLS_JAR' };
-  const installed = locateInstalled(env, 'tlc', lock);
-  if (installed !== undefined) return { path: join(installed, 'tla2tools.jar'), origin: 'installed' };
+  const tool = installedTlc(env, lock);
+  const installed = locateInstalled(env, 'tlc', tool);
+  if (installed !== undefined) return { path: join(installed, ...Object.keys(tool.files)), origin: 'installed' };
   const jar = foldersOf(env)
     .map((folder) => resolve(folder, 'tla2tools.jar'))
     .find(isRegularFile);
@@ -91,7 +92,7 @@ export function locateApalache(env: Environment, lock: ToolsLock = pinnedTools()
       throw new TlaError('usage', `APALACHE_HOME names ${named}, which holds no ${lacking}; it must be the folder of an unpacked release`);
     return { path: home, origin: 'APALACHE_HOME' };
   }
-  const installed = locateInstalled(env, 'apalache', lock);
+  const installed = locateInstalled(env, 'apalache', lock.apalache);
   if (installed !== undefined) return { path: installed, origin: 'installed' };
   const launcher = inPath(env, 'apalache-mc');
   return launcher === undefined ? undefined : { path: resolve(launcher), origin: 'PATH' };
@@ -107,9 +108,21 @@ function classPath(text: string): string {
 }
 
 /** Returns the pinned version's folder if all its files exist. Only `lockstep engines doctor` verifies their digests. */
-function locateInstalled(env: Environment, name: ToolName, lock: ToolsLock): string | undefined {
-  const folder = toolFolder(enginesFolder(env), name, lock[name]);
-  return Object.keys(lock[name].files).every((file) => isRegularFile(join(folder, file))) ? folder : undefined;
+function locateInstalled(env: Environment, name: ToolName, tool: PinnedTool): string | undefined {
+  const folder = toolFolder(enginesFolder(env), name, tool);
+  return Object.keys(tool.files).every((file) => isRegularFile(join(folder, file))) ? folder : undefined;
+}
+
+/** A build of TLC that the user pins. The jar is named after its digest, so that `lockstep engines doctor` can verify it later. */
+export function ownTlc(sha256: string, { size: _, ...pinned }: PinnedTool): PinnedTool {
+  return { ...pinned, version: `build ${sha256.slice(0, 12)}`, sha256, files: { [`${sha256}.jar`]: sha256 }, isOwn: true };
+}
+
+/** The user's own build if one is installed, and otherwise the pinned one. */
+export function installedTlc(env: Environment, { tlc }: ToolsLock): PinnedTool {
+  const folder = toolFolder(enginesFolder(env), 'tlc', { ...tlc, isOwn: true });
+  const jar = (isFolder('.', folder) ? readdirSync(folder) : []).find((name) => /^[0-9a-f]{64}\.jar$/.test(name));
+  return jar === undefined ? tlc : ownTlc(basename(jar, '.jar'), tlc);
 }
 
 /** The tools that `lockstep engines install` can fetch. */
@@ -132,6 +145,8 @@ export interface PinnedTool {
   readonly files: Readonly<Record<string, string>>;
   /** Where the digests come from. */
   readonly note: string;
+  /** Set for a build that the user pins. Only one is installed at a time. */
+  readonly isOwn?: true;
 }
 
 export type ToolsLock = Readonly<Record<ToolName, PinnedTool>>;
@@ -152,5 +167,5 @@ function unpackOf({ unpack }: { readonly unpack: string }): PinnedTool['unpack']
 
 /** The folder of one installed tool. */
 export function toolFolder(folder: string, name: ToolName, tool: PinnedTool): string {
-  return join(folder, `${name}-${tool.version}`);
+  return join(folder, `${name}-${tool.isOwn ? 'own' : tool.version}`);
 }

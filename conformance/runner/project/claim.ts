@@ -11,7 +11,7 @@ export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = { embed
 export function claimText(answer: Answer, subject: Subject): string {
   const outcome =
     answer.verdict === 'ok'
-      ? `${successText(answer, subject)}${uncheckedClaim(answer)}${vacuityClaim(answer)}`
+      ? `${successText(answer, subject)}${uncheckedClaim(answer)}${unsoundClaim(answer)}${vacuityClaim(answer)}`
       : failureText(answer, subject);
   const hasVerdict = answer.engine === 'embedded' && answer.verdict !== 'error' && answer.verdict !== 'incomplete';
   return [outcome, subject.bounds, hasVerdict && auditText(answer.search?.audit), answer.cached && 'From the cache.']
@@ -39,6 +39,7 @@ function successText(answer: Answer, subject: Subject): string {
   const { module, wanted, steps } = subject;
   const own = answer.engine === 'embedded';
   const by = own ? '' : ` by ${ENGINE_TITLES[answer.engine]}`;
+  const proved = answer.unsound === undefined ? 'Proved' : 'No violation';
   if (steps !== undefined && !complete) {
     const length = `of up to ${counted(steps, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}`;
     const many = own ? counted(runs ?? 0, 'random behaviour') : `${runs === undefined ? 'the' : grouped(runs)} random behaviours`;
@@ -48,7 +49,7 @@ function successText(answer: Answer, subject: Subject): string {
   if (wanted?.behaves === false) {
     const length = wanted.assumptions?.length;
     const assumptions = length === undefined ? 'its assumptions' : counted(length, 'assumption');
-    return `Proved for ${module}${by}: ${assumptions} hold${length === 1 ? 's' : ''}; there is no behaviour to explore.`;
+    return `${proved} for ${module}${by}: ${assumptions} hold${length === 1 ? 's' : ''}; there is no behaviour to explore.`;
   }
   if (wanted === undefined)
     return `No violation for ${module}${by}. Lockstep cannot parse the configuration, so it cannot tell what was checked.`;
@@ -70,7 +71,7 @@ function successText(answer: Answer, subject: Subject): string {
       ? ''
       : `, in all ${grouped(distinct)} reachable states${answer.depth === undefined ? '' : `, to depth ${answer.depth}`}`;
   const nothing = vacuous.length === 0 ? '' : ` Not proved, because there is no fair behaviour: ${vacuous.join(', ')}.`;
-  if (claims !== '') return `Proved for ${module}${by}${where}: ${claims}.${nothing}`;
+  if (claims !== '') return `${proved} for ${module}${by}${where}: ${claims}.${nothing}`;
   const explored = own ? `${module}${where.slice(1)}` : `${module} with ${ENGINE_TITLES[answer.engine]}${where}`;
   if (nothing !== '' || answer.unchecked !== undefined) return `Explored ${explored}.${nothing}`;
   return `Explored ${explored}, but proved nothing: the configuration names no invariant or property.`;
@@ -123,6 +124,10 @@ export function covers({ unchecked = [] }: Answer, check: string): boolean {
 
 function uncheckedClaim({ unchecked = [] }: Answer): string {
   return unchecked.length === 0 ? '' : ` Not checked: ${unchecked.join(', ')}.`;
+}
+
+function unsoundClaim({ engine, unsound }: Answer): string {
+  return unsound === undefined ? '' : ` Not proved, because this version of ${ENGINE_TITLES[engine]} can miss violations.`;
 }
 
 export function claimsOf(wanted: Wanted | undefined, deadlock: boolean): string {

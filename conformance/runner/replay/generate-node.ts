@@ -86,6 +86,7 @@ export async function generateTraces(
       if (listener.interrupted()) throw new Interrupted();
       traces.push(...files.map((file) => (traceOut === undefined ? file : relative(cwd, file))));
       version = answer.version;
+      if (i === 0 && answer.unsound !== undefined) listener.warn(answer.unsound);
       if (answer.trace !== undefined)
         listener.warn(`${engine} stopped at a violation of ${answer.property ?? answer.verdict} in ${config}`);
     }

@@ -40,6 +40,7 @@ export const RULES = {
   unsupported: 'The specification uses a feature that this engine does not support.',
   engine: 'TLC or Apalache failed.',
   internal: 'Lockstep had an internal error.',
+  unsound: 'TLC or Apalache found no violation, but its version is known to miss some.',
 } as const;
 
 export type RuleId = keyof typeof RULES;

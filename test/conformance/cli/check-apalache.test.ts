@@ -35,8 +35,9 @@ it.for([
   'check warns of possibly wrong verdicts only for Apalache before 0.59 (version %s, warning: %s)',
   async ([version, isWarned]) => {
     vi.stubEnv('PLAYED_VERSION', version);
-    const { err } = await check('--inv', 'Safe');
+    const { err, out } = await check('--inv', 'Safe');
     expect(err.includes(`Warning: Apalache ${version} can give a wrong verdict`)).toBe(isWarned);
+    expect(out.includes('Not proved, because this version of Apalache can miss violations.')).toBe(isWarned);
   },
 );
 

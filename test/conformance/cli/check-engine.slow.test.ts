@@ -16,7 +16,7 @@ afterEach(() => {
 });
 
 /** Installs a fake Java that prints its version, TLC's help or these lines, depending on its arguments. */
-function pretend(lines: readonly string[], exit: number): void {
+function pretend(lines: readonly string[], exit: number, help = '-suppressMessages'): void {
   const home = join(folder.path, 'java');
   const program = join(home, 'bin', 'java');
   mkdirSync(join(home, 'bin'), { recursive: true });
@@ -25,7 +25,7 @@ function pretend(lines: readonly string[], exit: number): void {
   const text = `#!/bin/sh
 case " $* " in
   *' -version '*) echo 'openjdk version "17.0.1"' >&2 ;;
-  *' -h '*) echo 'TLC - Version 2.20 of Day Month 2026 -noGenerateSpecTE' ;;
+  *' -h '*) echo 'TLC - Version 2.20 of Day Month 2026 -noGenerateSpecTE ${help}' ;;
   *) printf '"%s",' "$@" >> '${join(home, 'args')}'; cat '${join(home, 'output')}'; exit ${exit} ;;
 esac
 `;
@@ -126,6 +126,39 @@ describe('a verdict of TLC', () => {
     const [, config = ''] = /"-config","([^"]*)"/.exec(readFileSync(join(folder.path, 'java', 'args'), 'utf8')) ?? [];
     expect(config).toMatch(/MCSmall\.cfg$/);
     expect(existsSync(config)).toBe(false);
+  });
+});
+
+describe('a TLC whose version is recent, but whose help is that of an older source', () => {
+  function checkOld(name: string, ...flags: readonly string[]): Promise<Ran> {
+    const found = RECORDED.find((r) => r.name === name);
+    if (found === undefined) throw new Error(`there is no recording ${name}`);
+    pretend(linesOf(found), found.exit, '');
+    return folder.run(['check', join(SPECS, found.module), '--config', join(SPECS, `${found.config}.cfg`), '--engine', 'tlc', ...flags]);
+  }
+  const warning = 'TLC 2.20 of Day Month 2026 -noGenerateSpecTE can give a wrong verdict';
+  const doubt = 'Not proved, because this version of TLC can miss violations.';
+
+  it.each([['live'], ['live', '--quiet'], ['Constant'], ['simulate', '--simulate', '5']])(
+    'its pass is never called a proof (%s %s)',
+    async (name, ...flags) => {
+      const { code, out, err } = await checkOld(name, ...flags);
+      expect(code).toBe(0);
+      expect(err).toContain(`Warning: ${warning}`);
+      expect(out).toContain(doubt);
+      expect(out).not.toContain('Proved');
+    },
+  );
+
+  it('the JSON and every report have the warning', async () => {
+    const reporters = ['junit', 'sarif', 'github'].flatMap((name) => ['--reporter', `${name}=${name}.txt`]);
+    vi.stubEnv('GITHUB_STEP_SUMMARY', join(folder.path, 'summary.txt'));
+    const { out } = await checkOld('live', '--json', ...reporters);
+    expect(JSON.parse(out)).toMatchObject({ unsound: expect.stringContaining(warning), warnings: [expect.stringContaining(warning)] });
+    for (const name of ['junit', 'sarif', 'github', 'summary']) {
+      expect(folder.read(`${name}.txt`).replaceAll('\\', ''), name).toContain(warning);
+      expect(folder.read(`${name}.txt`), name).not.toContain('Proved');
+    }
   });
 });
 

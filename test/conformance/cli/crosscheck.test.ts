@@ -6,7 +6,7 @@ import type { Opened } from '../../../conformance/engines/launch/open.ts';
 import { modelsNamed } from '../../../conformance/workflows/crosscheck/models-node.ts';
 import { folders } from '../../../scripts/models/manifest.ts';
 import { fake, violation, type Words } from '../workflows/crosscheck/fakes.ts';
-import { Folder, spec } from './support.ts';
+import { Folder, type Ran, spec } from './support.ts';
 
 /** Opens the fake engines that the current test has installed. */
 const machine = vi.hoisted(() => ({ open: (_: EngineName): Opened => ({ why: 'no test has put it there' }) }));
@@ -54,6 +54,23 @@ describe('lockstep crosscheck', () => {
     expect(lastLine(out)).toContain(
       'Not shown: nothing was compared, because there is only one engine, embedded. Not installed: tlc, apalache.',
     );
+  });
+
+  it('crosscheck names an unsound engine as a possible cause only if no other engine supports its answer', async () => {
+    const run = (says: Readonly<Record<EngineName, Words>>, ...flags: readonly string[]): Promise<Ran> => {
+      machine.open = (name) => ({ engine: { ...fake(name, says[name]), unsound: name === 'tlc' ? 'this TLC is old' : undefined } });
+      return folder.run(['crosscheck', 'S.tla', ...flags]);
+    };
+    const missed = { embedded: violation, tlc: {}, apalache: violation };
+    const { code, out, err } = await run(missed);
+    expect(code).toBe(20);
+    expect(err).toContain('Warning: this TLC is old\n');
+    expect(out).toContain('S.tla: a possible cause: this TLC is old\n');
+    expect(lastLine(out)).toContain('tlc tlc-1 (1 of 1 model; this version can miss violations)');
+    expect(JSON.parse((await run(missed, '--json')).out).engines.tlc).toEqual({ version: 'tlc-1', unsound: 'this TLC is old' });
+    const supported = await run({ embedded: {}, tlc: {}, apalache: violation });
+    expect(supported.code).toBe(20);
+    expect(supported.out).not.toContain('possible cause');
   });
 
   it("crosscheck fails if the engines' state counts differ, and prints both counts with commands to reproduce them", async () => {

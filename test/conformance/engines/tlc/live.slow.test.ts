@@ -1,10 +1,11 @@
 /** The adapter with a real TLC, which must reproduce the recordings and leave nothing behind. */
 import { execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { embeddedEngine } from '../../../../conformance/engines/embedded/engine.ts';
 import { type Answer, EngineFailure } from '../../../../conformance/engines/engine.ts';
 import { tlcEngine } from '../../../../conformance/engines/tlc/index.ts';
 import { isRelease17 } from '../../../../conformance/engines/tlc/transcript.ts';
@@ -21,14 +22,21 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const endless = { spec: join(SPECS, 'Endless.tla'), config: join(SPECS, 'Endless.cfg'), libraries: [] };
 
 /** The parts of an answer that are the same in every run. */
-function lasting({ version: _, seconds: _s, trace, error, ...rest }: Answer): object {
+function lasting({ version: _, seconds: _s, unsound, warnings, trace, error, ...rest }: Answer): object {
   const { heap, itf, back } = trace ?? {};
   const states = itf?.states.map(({ action, values }) => [
     action?.name,
     ...(action?.parameters ?? []).map((p) => heap?.toText(p)),
     ...values.map((v) => heap?.toText(v)),
   ]);
-  return { ...rest, error: error?.render(), states, loop: itf?.loop, back: back?.name };
+  return {
+    ...rest,
+    warnings: warnings?.filter((text) => text !== unsound),
+    error: error?.render(),
+    states,
+    loop: itf?.loop,
+    back: back?.name,
+  };
 }
 
 /** Release 1.7 prints no arguments of actions, and words two errors differently. */
@@ -57,7 +65,38 @@ function processesWith(text: string): readonly string[] {
     .filter((line) => line.includes(text));
 }
 
+/** Models whose initial state violates Inv. TLC 1.7.4 passes them all. */
+const MISSED: Readonly<Record<string, string>> = {
+  'EXCEPT in a sequence (tlaplus/tlaplus#1145)': String.raw`
+Init == y = 0 /\ z = 0
+Inv == Tail([[i \in 1..2 |-> y] EXCEPT ![2] = 7])[1] = 0`,
+  'EXCEPT in a function of functions (tlaplus/tlaplus#1302)': String.raw`
+Keys == [{0} -> BOOLEAN]
+Key(b) == [i \in {0} |-> b]
+Init == y = [[k \in Keys |-> 0] EXCEPT ![Key(FALSE)] = Key(FALSE) :> 1] /\ z = [y EXCEPT ![Key(TRUE)] = 2]
+Inv == DOMAIN z # Keys`,
+  'ENABLED in an instance (tlaplus/tlaplus#725)': String.raw`
+I == INSTANCE Inner WITH x <- y, y <- z
+Init == y = 0 /\ z = 0
+Inv == IF I!Can THEN TRUE ELSE y # 0`,
+};
+const INNER = String.raw`VARIABLES x, y
+Can == ENABLED (y' = 5 /\ x' = 1 /\ SelectSeq(<<1>>, LAMBDA e : e = x') = <<>>)`;
+
 describe('a real TLC', () => {
+  it.for(Object.entries(MISSED))('TLC finds a violation that older builds miss, or is marked as unsound: %s', async ([, text], ctx) => {
+    const tlc = await realTlc(ctx);
+    const modules = { Inner: INNER, Missed: `VARIABLES y, z${text}\nNext == UNCHANGED <<y, z>>` };
+    for (const [name, body] of Object.entries(modules))
+      writeFileSync(join(folder, `${name}.tla`), `---- MODULE ${name} ----\nEXTENDS Naturals, Sequences, TLC\n${body}\n====\n`);
+    const question = { spec: join(folder, 'Missed.tla'), config: join(folder, 'Missed.cfg'), libraries: [] };
+    writeFileSync(question.config, 'INIT Init\nNEXT Next\nINVARIANT Inv\n');
+    expect(await embeddedEngine().check(question)).toMatchObject({ verdict: 'safety' });
+    const { verdict, unsound } = await tlc.check(question);
+    expect(verdict).toMatch(isRelease17(tlc) ? /^ok$/ : /^(ok|safety)$/);
+    if (verdict === 'ok') expect(unsound).toContain('can give a wrong verdict');
+  });
+
   it.for(RECORDED.map((r) => [r.name, r] as const))(
     'an installed TLC gives the same result as the TLC output saved in the fixtures (case: %s)',
     async ([, r], ctx) => {

@@ -80,6 +80,7 @@ describe('TLC', () => {
       origin: 'installed',
       checksum: 'as pinned',
       version: '2.19 of today',
+      warning: expect.stringContaining('TLC 2.19 of today can give a wrong verdict'),
     });
   });
 
