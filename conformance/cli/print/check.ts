@@ -161,11 +161,12 @@ function isEvaluation({ verdict, search }: Answer, { wanted }: Subject): boolean
 function verdictText(answer: Answer, subject: Subject, columns: number, colors: Colors): string {
   const { verdict, message = '', error, property, search } = answer;
   const violated = colors.red(colors.bold('VIOLATED'));
+  const doubt = answer.unsound === undefined ? '' : `, according to a version of ${ENGINE_TITLES[answer.engine]} that can miss violations`;
   const unknown = unevaluated(answer, subject);
   if (unknown !== undefined) return `${colors.red(colors.bold('ERROR'))} ${unknown}\n${error?.render()}`;
   switch (verdict) {
     case 'ok':
-      return `${colors.green(colors.bold('OK'))} ${subject.wanted?.behaves === false ? 'every assumption holds' : `no violation ${lookedAt(answer)}${vacuousText(answer, subject)}`}`;
+      return `${colors.green(colors.bold('OK'))} ${subject.wanted?.behaves === false ? 'every assumption holds' : `no violation ${lookedAt(answer)}${vacuousText(answer, subject)}`}${doubt}`;
     case 'incomplete':
       return `${colors.yellow(colors.bold('INCOMPLETE'))} ${message}`;
     case 'error':

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
-import { messageOf } from '../../support/index.ts';
+import { errorCode, messageOf } from '../../support/index.ts';
 import { isRegularFile, lockstepCommand, packageOf, reason } from '../../support/index-node.ts';
 import { apalacheEngine } from '../apalache/engine.ts';
 import { EngineFailure, type EngineName } from '../engine.ts';
@@ -63,20 +63,13 @@ const TINY = "---- MODULE Tiny ----\nVARIABLE x\nInit == x = FALSE\nNext == x' =
 
 async function embedded(): Promise<Finding> {
   try {
-    const [spec, config] = [
-      { path: 'Tiny.tla', text: TINY },
-      { path: 'Tiny.cfg', text: 'INIT Init\nNEXT Next\n' },
-    ];
+    const spec = { path: 'Tiny.tla', text: TINY };
+    const config = { path: 'Tiny.cfg', text: 'INIT Init\nNEXT Next\n' };
     const { verdict, distinct } = checkModel(loadModel(spec, config, () => undefined));
     if (verdict === 'ok' && distinct === 2) return { name: 'embedded', state: 'works', version: packageOf().version };
     return { name: 'embedded', state: 'broken', problem: `it finds ${distinct} states where there are 2 (${verdict})` };
   } catch (error) {
-    return {
-      name: 'embedded',
-      state: 'broken',
-      problem: messageOf(error),
-      remedy: 'reinstall this package',
-    };
+    return { name: 'embedded', state: 'broken', problem: messageOf(error), remedy: 'reinstall this package' };
   }
 }
 
@@ -104,13 +97,7 @@ export async function examineTool(
   const install = `${lockstepCommand()} engines install ${name}${pinned.isOwn ? ` --from FILE --sha256 ${pinned.sha256}` : ''}`;
   const remedy = `${install}, or ${name === 'tlc' ? 'set TLA2TOOLS_JAR to a tla2tools.jar' : 'set APALACHE_HOME to its folder'}`;
   const cost = COST[name];
-  const damaged = (how: string | undefined): Finding => ({
-    name,
-    state: 'broken',
-    problem: `it is damaged: ${how}`,
-    cost,
-    remedy: install,
-  });
+  const damaged = (how?: string): Finding => ({ name, state: 'broken', problem: `it is damaged: ${how}`, cost, remedy: install });
   let found: Found | undefined;
   try {
     found = LOCATE[name](env, lock);
@@ -135,8 +122,7 @@ export async function examineTool(
 async function differenceOf(name: ToolName, found: Found, pinned: PinnedTool): Promise<string | undefined> {
   if (name === 'apalache') return found.origin === 'PATH' ? 'it was found in PATH' : damageOf(found.path, pinned);
   if (found.path.includes(delimiter) || !isRegularFile(found.path)) return 'it is no single jar';
-  const digest = await sha256(found.path);
-  return digest === pinned.sha256 ? undefined : `its SHA-256 is ${digest} and must be ${pinned.sha256}`;
+  return mismatch(found.path, pinned);
 }
 
 type Answer = { readonly version: string; readonly warning?: string } | { readonly problem: string; readonly remedy?: string };
@@ -180,7 +166,7 @@ export async function installTool(name: ToolName, tool: PinnedTool, folder: stri
     mkdirSync(folder, { recursive: true });
     return await install(name, tool, folder, options);
   } catch (error) {
-    if (error instanceof InstallError || !(error instanceof Error) || !('code' in error)) throw error;
+    if (error instanceof InstallError || errorCode(error) === undefined) throw error;
     throw new InstallError(`${tool.title} cannot be installed in ${folder}: ${reason(error)}`);
   }
 }
@@ -257,8 +243,7 @@ async function appear(staging: string, target: string, tool: PinnedTool, folder:
       renameSync(staging, target);
       return;
     } catch (error) {
-      if (attempt > 9 || !(error instanceof Error) || !('code' in error) || !/^(ENOTEMPTY|EEXIST|EPERM|EACCES)$/.test(String(error.code)))
-        throw error;
+      if (attempt > 9 || !/^(ENOTEMPTY|EEXIST|EPERM|EACCES)$/.test(errorCode(error) ?? '')) throw error;
     }
     if ((await damageOf(target, tool)) === undefined) return;
     putAside(target, folder);

@@ -6,6 +6,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { copyFileSync, createReadStream, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorCode } from '../../support/index.ts';
 import type { PinnedTool } from './locate.ts';
 
 /** A tool could not be installed; the message says why and what else can be done. */
@@ -30,6 +31,7 @@ const IDLE_TIMEOUT_MS = 60_000;
 /** The size limit for a file of unknown size. */
 const MOST_BYTES = 1e9;
 const LOOK_MS = 100;
+const DISK_ERRORS = /^(ENOSPC|EDQUOT|EROFS|EACCES|EPERM|EIO|EFBIG)$/;
 
 /** The connection failed, so another attempt may succeed. */
 class Broken extends Error {}
@@ -97,7 +99,7 @@ export function isRunning(pid: number): boolean {
     return true;
   } catch (error) {
     // EPERM means that the process exists but belongs to another user.
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
+    return errorCode(error) === 'EPERM';
   }
 }
 
@@ -108,7 +110,7 @@ export function isRunning(pid: number): boolean {
 function claim(folder: string, tool: PinnedTool, part: string): number {
   const found = abandoned(folder, tool)
     .map((name) => join(folder, name))
-    .map((path) => ({ path, size: statSync(path, { throwIfNoEntry: false })?.size ?? 0 }))
+    .map((path) => ({ path, size: bytesOf(path) }))
     .sort((a, b) => b.size - a.size);
   const [longest] = found;
   try {
@@ -184,7 +186,7 @@ async function connect(tool: PinnedTool, part: string, options: DownloadOptions)
   } catch (error) {
     const reason: unknown = abort.signal.aborted ? abort.signal.reason : error;
     if (reason instanceof Broken || reason instanceof InstallError) throw reason;
-    if (isOfDisk(reason)) throw new InstallError(`${part} cannot be written: ${wordsOf(reason)}`);
+    if (DISK_ERRORS.test(errorCode(reason) ?? '')) throw new InstallError(`${part} cannot be written: ${wordsOf(reason)}`);
     throw new Broken(wordsOf(reason));
   } finally {
     clearInterval(look);
@@ -240,11 +242,6 @@ async function store(
     onProgress(received);
   }
   if (total !== undefined && received < total) throw new Broken(`it ended after ${received} of ${total} bytes`);
-}
-
-/** Whether an error comes from the disk rather than the connection. */
-function isOfDisk(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && /^(ENOSPC|EDQUOT|EROFS|EACCES|EPERM|EIO|EFBIG)$/.test(String(error.code));
 }
 
 /** Returns the error's cause, because `fetch` itself only says "fetch failed". */

@@ -151,18 +151,9 @@ export interface PinnedTool {
 
 export type ToolsLock = Readonly<Record<ToolName, PinnedTool>>;
 
-/** Returns the contents of tools.lock.json. */
+/** Returns the contents of tools.lock.json, and how to unpack each tool. */
 export function pinnedTools(): ToolsLock {
-  return {
-    tlc: { ...lock.tlc, unpack: unpackOf(lock.tlc) },
-    apalache: { ...lock.apalache, unpack: unpackOf(lock.apalache) },
-  };
-}
-
-/** Narrows the type, because TypeScript types a JSON string only as `string`. */
-function unpackOf({ unpack }: { readonly unpack: string }): PinnedTool['unpack'] {
-  if (unpack !== 'file' && unpack !== 'tgz') throw new Error(`internal: tools.lock.json has ${JSON.stringify(unpack)} for unpack`);
-  return unpack;
+  return { tlc: { ...lock.tlc, unpack: 'file' }, apalache: { ...lock.apalache, unpack: 'tgz' } };
 }
 
 /** The folder of one installed tool. */

@@ -145,6 +145,7 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
       const { code, out, err } = await checkOld(name, ...flags);
       expect(code).toBe(0);
       expect(err).toContain(`Warning: ${warning}`);
+      expect(out).toMatch(/^OK .*, according to a version of TLC that can miss violations\n/);
       expect(out).toContain(doubt);
       expect(out).not.toContain('Proved');
     },
