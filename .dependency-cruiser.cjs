@@ -128,7 +128,13 @@ const conformance = [
     'reference-is-independent',
     'The reference interpreter shares only resolved syntax with the compiler, or one fault could mislead both.',
     { path: `^${CHECKER}/reference/` },
-    { path: `^${CHECKER}/(?!common/|reference/|semantics/(ir|chains)\\.ts$)` },
+    { path: `^${CHECKER}/(?!common/|reference/|semantics/ir\\.ts$)` },
+  ),
+  forbid(
+    'overrides-are-applied-once',
+    'Later passes get a flat model, or each would apply instances and overrides in its own way.',
+    { pathNot: `^${CHECKER}/semantics/` },
+    { path: `^${CHECKER}/semantics/(flatten|origins|overrides|scope|substitutions)\\.ts$` },
   ),
   forbid(
     'errors-first',

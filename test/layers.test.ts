@@ -39,6 +39,7 @@ const planted: readonly Planted[] = [
   ['by-the-entry-point', 'conformance/runner/b.ts', '../checker/compile/index.ts'],
   ['reference-is-independent', 'conformance/checker/reference/a.ts', '../values/index.ts'],
   ['reference-is-independent', 'conformance/checker/reference/b.ts', '../semantics/a.ts'],
+  ['overrides-are-applied-once', 'conformance/checker/compile/c.ts', '../semantics/overrides.ts'],
   ['errors-first', 'conformance/checker/common/errors.ts', './cast.ts'],
   ['grammar-in-tests-only', 'conformance/checker/syntax/b.ts', 'web-tree-sitter'],
   ['checks-know-no-protocol', 'conformance/runner/a.ts', '../../src/paxos/index.ts'],

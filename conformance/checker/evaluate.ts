@@ -5,7 +5,7 @@ import { link } from './compile/generator/runtime.ts';
 import { createGen } from './compile/program/evaluate.ts';
 import { plainLayout } from './compile/runtime/layout.ts';
 import type { ResolvedModule, X } from './semantics/ir.ts';
-import { levelOf } from './semantics/ir.ts';
+import { levelOf } from './semantics/levels.ts';
 import { buildModel } from './semantics/model.ts';
 import { type ModuleReader, resolveModule } from './semantics/modules.ts';
 import { parseConfig } from './syntax/config.ts';

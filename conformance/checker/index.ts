@@ -113,15 +113,16 @@ export {
   type Binder,
   bodyOf,
   type Callee,
+  type ConstSym,
   calledBy,
   forEachChild,
-  levelOf,
-  levelOfOperator,
+  mapParts,
   type OpSym,
   type ResolvedModule,
   type X,
   type XOf,
 } from './semantics/ir.ts';
+export { levelOf, levelOfOperator } from './semantics/levels.ts';
 export { actionProperties, buildModel, hasBehaviour, type Model, withoutProperties } from './semantics/model.ts';
 export type { ModuleReader } from './semantics/modules.ts';
 export type { RunOptions } from './semantics/run.ts';

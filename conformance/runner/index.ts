@@ -92,8 +92,8 @@ export {
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
 export { commentsOf, expectationText, isDirective, type Mark } from './project/expectation.ts';
 export { hasOverrides, type Parts, refuseMisspelledOverrides } from './project/overrides.ts';
-export { boundsText, namedSubject, type Subject, subjectOf } from './project/subject.ts';
-export { constantsIn, falseGuards, type Guard, guardText, settingOf } from './replay/guards.ts';
+export { boundsText, namedSubject, type Subject, settingsOf, subjectOf } from './project/subject.ts';
+export { constantsIn, falseGuards, type Guard, guardText } from './replay/guards.ts';
 export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
 export { failureText } from './replay/text.ts';
 export { actionText } from './report/action.ts';

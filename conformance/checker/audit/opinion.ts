@@ -52,12 +52,12 @@ export class Opinion {
   private readonly texts: WeakMap<object, string> = new WeakMap();
 
   constructor(model: Model, mode: 'sample' | 'all', reading: Reading = 'lazy', Kind: typeof Interpreter = Interpreter) {
-    const { heap, values, replaced, replacedIn, replacedWithin, module } = model;
+    const { heap, values, module } = model;
     this.heap = heap;
     this.mode = mode;
     this.u = new Universe(reading, (name) => Heap.rankOf(heap, name));
     const given = new Map([...values].map(([sym, id]) => [sym, this.value(id)]));
-    this.interpreter = new Kind(this.u, { values: given, replaced, replacedIn, replacedWithin }, module.variables);
+    this.interpreter = new Kind(this.u, given, module.variables);
   }
 
   get unevaluated(): AuditSummary['unevaluated'] {

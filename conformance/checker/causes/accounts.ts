@@ -183,8 +183,8 @@ export class Accounts {
     return own.length > 0 ? own : ways;
   }
 
-  private isCalled({ x: { op } }: Entered, name: string): boolean {
-    return op.name === name || this.reader.model.replaced.get(op)?.name === name;
+  private isCalled({ x }: Entered, name: string): boolean {
+    return x.op.name === name || x.replaces?.name === name;
   }
 
   private ways(fitter: Fitter, way: Way, isChosen = false): readonly Way[] {

@@ -5,7 +5,8 @@ import { writtenText } from '../common/source-text.ts';
 import { Interpreter } from '../reference/interpreter.ts';
 import type { Env, Step, Term } from '../reference/names.ts';
 import { kindOf, NoValue, OutOfReach, type Value } from '../reference/values.ts';
-import { levelOf, mappedVariables, type X } from '../semantics/ir.ts';
+import { mappedVariables, type X } from '../semantics/ir.ts';
+import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Heap, Id } from '../values/heap.ts';
 import type { Part } from './changes.ts';
@@ -34,7 +35,7 @@ export class Reader extends Interpreter {
     const { u } = states;
     // Each heap has its own order of names.
     const sorted = (value: Value): Value => (kindOf(value) === 'set' ? u.set(u.list(value).map(sorted)) : value);
-    super(u, { ...model, values: new Map([...model.values].map(([sym, id]) => [sym, sorted(own.value(id))])) }, model.module.variables);
+    super(u, new Map([...model.values].map(([sym, id]) => [sym, sorted(own.value(id))])), model.module.variables);
     this.model = model;
     this.states = states;
   }
@@ -57,7 +58,8 @@ export class Reader extends Interpreter {
   /** The source of an expression, in which a bound name with a short value is replaced by that value. */
   text({ x, env }: Term): string {
     // A substituted name has the location of its INSTANCE.
-    const name = x.k === 'ref' && x.sym.k === 'const' ? x.sym.name : mappedVariables.get(x);
+    const name =
+      x.k === 'ref' && x.sym.k === 'const' ? x.sym.name : x.k === 'call' && x.isRedrawn ? x.replaces?.name : mappedVariables.get(x);
     const written = name ?? writtenText(x.loc).replace(/^(\/\\|\\\/) /, '');
     return written.replace(/"[^"]*"|[.\\]\w+|\w+(?: \|->)?/g, (word) => this.boundText(word, env) ?? word);
   }

@@ -8,7 +8,7 @@ import type { Budget } from '../compile/generator/gen.ts';
 import { setOf } from '../compile/natives/support.ts';
 import { compileProgram, loadValues } from '../compile/program/program.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
-import { type Arg, type Binder, bodyOf, type ConstSym, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
+import { type Arg, type Binder, bodyOf, type ConstSym, definition, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { actionProperties, type Model, type Named, onlyDefinitions } from '../semantics/model.ts';
 import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
 import { selectorText } from '../values/paths.ts';
@@ -146,11 +146,9 @@ export class Explainer {
     }
   }
 
-  /** The definition that a call runs, unless it is built in or the configuration gives it a value. */
+  /** The definition that a call runs, unless it is built in. */
   definitionOf({ op }: XOf<'call'>): OpSym | undefined {
-    const target = this.analysis.target(op);
-    const isWritten = target.k === 'op' && target.native === undefined && target.body !== undefined && !this.model.values.has(target);
-    return isWritten ? target : undefined;
+    return op.k === 'op' && op.native === undefined && op.body !== undefined ? op : undefined;
   }
 
   /** The part of a formula that decides its value alone; undefined where there is none. */
@@ -273,7 +271,7 @@ function negated(x: X): X {
 
 /** A definition of this body. `captures`: the body uses names that are bound around it. */
 function operator(name: string, params: readonly ParamSym[], body: X, captures: boolean): OpSym {
-  return { k: 'op', name, module: '', loc: body.loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures };
+  return { ...definition(name, params, body, body.loc), captures };
 }
 
 /** The text of a place, without comments, on one line. */

@@ -120,8 +120,7 @@ export function constantValue(model: Model, name: string): number {
     throw new TlaError('usage', `Module ${model.module.name} has no constant or definition ${name}`);
   if ((sym.k === 'op' ? sym.params.length : sym.arity) > 0) throw new TlaError('usage', `${name} is an operator, so it has no value`);
   const { loc } = sym;
-  const value =
-    model.values.get(sym) ?? evaluated(model, sym.k === 'const' ? { k: 'ref', sym, loc } : { k: 'call', op: sym, args: [], loc });
+  const value = sym.k === 'const' ? model.values.get(sym) : evaluated(model, { k: 'call', op: sym, args: [], loc });
   if (value === undefined) throw new TlaError('usage', `${name} has no constant value`);
   return value;
 }

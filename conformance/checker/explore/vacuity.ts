@@ -133,7 +133,7 @@ function quoted({ loc }: X): string {
 
 /** Whether a formula treats all values of the SYMMETRY alike. Otherwise its witness may be a state that the search skipped. */
 function isSymmetric(g: Gen, formula: X): boolean {
-  const { heap, analysis } = g;
+  const { heap } = g;
   const permutations = permutationsOf(g.model);
   const seen = new Set<X>();
   const visit = (x: X): boolean => {
@@ -141,7 +141,7 @@ function isSymmetric(g: Gen, formula: X): boolean {
     seen.add(x);
     const value = g.constantOf(x);
     if (value !== undefined && heap.isSettled(value)) return permutations.every((p) => heap.permute(value, p) === value);
-    const op = x.k === 'call' ? analysis.target(x.op) : undefined;
+    const op = x.k === 'call' ? x.op : undefined;
     let isAlike = op?.k !== 'op' || op.body === undefined || visit(op.body);
     forEachChild(x, (child) => {
       isAlike &&= visit(child);

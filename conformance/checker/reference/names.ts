@@ -1,7 +1,6 @@
 /** What names mean to the reference interpreter. An argument stays an expression, so that a prime on the parameter reaches it. */
 import { nth } from '../common/cast.ts';
-import { asWritten } from '../semantics/chains.ts';
-import { type Arg, type Callee, calledBy, forEachChild, type OpSym, type VarSym, type X, type XOf } from '../semantics/ir.ts';
+import { type Arg, type Callee, calledBy, forEachChild, type VarSym, type X, type XOf } from '../semantics/ir.ts';
 import type { Value } from './values.ts';
 
 /** The variables that have a value, as a list. */
@@ -52,13 +51,8 @@ export function bindLet({ defs }: XOf<'let'>, outer: Env): Env {
   return env;
 }
 
-/** The values and replacements that a configuration gives. See `Model` for the three kinds of replacement. */
-export interface Configuration {
-  readonly values: ReadonlyMap<Callee, Value>;
-  readonly replaced: ReadonlyMap<Callee, OpSym>;
-  readonly replacedIn: ReadonlyMap<string, OpSym>;
-  readonly replacedWithin: ReadonlyMap<string, OpSym>;
-}
+/** The values of the constants. */
+export type Configuration = ReadonlyMap<Callee, Value>;
 
 export class Names {
   private readonly config: Configuration;
@@ -92,9 +86,7 @@ export class Names {
     if (!('op' in meaning)) return 'x' in meaning ? meaning : undefined;
     const { op } = meaning;
     if (op.k !== 'op' || op.native !== undefined || op.body === undefined) return undefined;
-    // The replacement of an associative operator need not be associative.
-    const call = x.k === 'call' && x.op !== op ? asWritten(x) : x;
-    const args = call.k === 'call' ? call.args : [];
+    const args = x.k === 'call' ? x.args : [];
     return {
       x: op.body,
       env: op.params.reduce<Env>((outer, sym, i) => ({ sym, meaning: this.argument(nth(args, i), env), outer }), meaning.env),
@@ -111,16 +103,8 @@ export class Names {
     return arg.k === 'opArg' ? this.meaningOf(arg.op, env) : { x: arg, env };
   }
 
-  private replacement(sym: Callee): Callee {
-    const { replaced, replacedIn, replacedWithin } = this.config;
-    if (sym.k !== 'op') return replaced.get(sym) ?? sym;
-    const name = `${sym.module}!${sym.name}`;
-    return replaced.get(sym) ?? replacedIn.get(name) ?? (sym.outside ? undefined : replacedWithin.get(name)) ?? sym;
-  }
-
-  private global(sym: Callee): Meaning {
-    const op = this.replacement(sym);
-    const value = this.config.values.get(op);
+  private global(op: Callee): Meaning {
+    const value = this.config.get(op);
     if (value !== undefined) return { value };
     if (op.k !== 'op' || op.native !== undefined || op.body === undefined || op.params.length > 0) return { op, env: undefined };
     return { x: op.body, env: undefined, isConstant: !this.readsVariable(op.body) };
@@ -138,10 +122,7 @@ export class Names {
     for (const part of parts) {
       yield part;
       forEachChild(part, (child) => parts.add(child));
-      for (const sym of part.k === 'ref' ? [part.sym] : calledBy(part)) {
-        const op = sym.k === 'var' ? sym : this.replacement(sym);
-        if (op.k === 'op' && op.body !== undefined) parts.add(op.body);
-      }
+      for (const op of calledBy(part)) if (op.k === 'op' && op.body !== undefined) parts.add(op.body);
     }
   }
 }

@@ -58,6 +58,7 @@ export interface OpArg {
   readonly k: 'opArg';
   readonly op: Callee;
   readonly loc: Loc;
+  readonly replaces?: Callee;
 }
 export type Arg = X | OpArg;
 
@@ -89,13 +90,22 @@ export interface OwnAction {
   readonly values: readonly X[];
 }
 
-/** Resolved expressions. `prim` operators: see `PRIMITIVES` in resolve.ts; `/\` and `\/` take any number of arguments. */
-export type X = { readonly loc: Loc } & (
+/**
+ * Resolved expressions. `prim` operators: see `PRIMITIVES` in scope.ts; `/\` and `\/` take any number of arguments. If the configuration has
+ * overridden a name, `replaces` is the name that the text has. Only reports use it.
+ */
+export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
   | { readonly k: 'num'; readonly value: bigint }
   | { readonly k: 'str'; readonly value: string }
   | { readonly k: 'bool'; readonly value: boolean }
   | { readonly k: 'ref'; readonly sym: ConstSym | VarSym | ParamSym }
-  | { readonly k: 'call'; readonly op: Callee; readonly args: readonly Arg[] }
+  | {
+      readonly k: 'call';
+      readonly op: Callee;
+      readonly args: readonly Arg[];
+      /** Set if the random operators in the definition are evaluated at each use, as TLC does where it stands for a constant. */
+      readonly isRedrawn?: true;
+    }
   | { readonly k: 'prim'; readonly op: string; readonly args: readonly X[]; readonly own?: OwnAction | undefined }
   | { readonly k: 'fcnApply'; readonly fn: X; readonly arg: X }
   | { readonly k: 'dot'; readonly rec: X; readonly field: string }
@@ -137,6 +147,16 @@ export const mappedVariables: WeakMap<X, string> = new WeakMap();
 
 export type XOf<K extends X['k']> = Extract<X, { readonly k: K }>;
 
+/** A definition that the checker makes, and the user did not write. */
+export function definition(name: string, params: readonly ParamSym[], body: X | undefined, loc: Loc): OpSym {
+  return { k: 'op', name, module: '', loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures: false };
+}
+
+/** Makes an argument that passes a parameter on. */
+export function passedOn(sym: ParamSym, loc: Loc): Arg {
+  return sym.arity > 0 ? { k: 'opArg', op: sym, loc } : { k: 'ref', sym, loc };
+}
+
 /** The body of a definition. Must not be called for a built-in operator without a body. */
 export function bodyOf(op: OpSym): X {
   if (op.body === undefined) throw new Error(`internal: ${op.name} has no body`);
@@ -167,6 +187,10 @@ export interface ResolvedModule {
   readonly names: readonly string[];
   /** Declarations and definitions that are ignored because an earlier one has the same name. */
   readonly duplicates?: readonly Duplicate[];
+  /** In a model: the module without the configuration's overrides, from which other models can be built. */
+  readonly written?: ResolvedModule;
+  /** In a model: the lines `name <- by` that have been applied, for reports. */
+  readonly replacements?: readonly { readonly name: string; readonly by: string }[];
 }
 
 export interface Duplicate {
@@ -235,6 +259,74 @@ function childrenOf(x: X): readonly (X | undefined)[] {
   }
 }
 
+interface Mapping {
+  part(x: X): X;
+  callee<T extends Callee>(op: T): T | OpSym;
+}
+
+/** Copies an expression, and maps its direct parts and the definitions that it names. */
+export function mapParts(x: X, { part, callee }: Mapping): X {
+  const bound = (b: Binder): Binder => ({ ...b, set: part(b.set) });
+  const argument = (a: Arg): Arg => (a.k === 'opArg' ? { ...a, op: callee(a.op) } : part(a));
+  const own = (o: OwnAction): OwnAction => ({ ...o, action: part(o.action), sub: o.sub && part(o.sub), values: o.values.map(part) });
+  switch (x.k) {
+    case 'num':
+    case 'str':
+    case 'bool':
+    case 'ref':
+      return x;
+    case 'call':
+      return { ...x, op: callee(x.op), args: x.args.map(argument) };
+    case 'prim':
+      return { ...x, args: x.args.map(part), own: x.own && own(x.own) };
+    case 'fcnApply':
+      return { ...x, fn: part(x.fn), arg: part(x.arg) };
+    case 'dot':
+      return { ...x, rec: part(x.rec) };
+    case 'tuple':
+    case 'times':
+    case 'setEnum':
+      return { ...x, items: x.items.map(part) };
+    case 'setFilter':
+      return { ...x, bound: bound(x.bound), body: part(x.body) };
+    case 'setMap':
+    case 'quant':
+      return { ...x, bounds: x.bounds.map(bound), body: part(x.body) };
+    case 'fcn':
+      return { ...x, bounds: x.bounds.map(bound), body: part(x.body), self: x.self && callee(x.self) };
+    case 'fcnSet':
+      return { ...x, from: part(x.from), to: part(x.to) };
+    case 'record':
+    case 'recordSet':
+      return { ...x, fields: x.fields.map((field) => ({ ...field, value: part(field.value) })) };
+    case 'except':
+      return {
+        ...x,
+        fn: part(x.fn),
+        updates: x.updates.map((update) => ({
+          ...update,
+          path: update.path.map((step) => (step.k === 'index' ? { ...step, arg: part(step.arg) } : step)),
+          value: part(update.value),
+        })),
+      };
+    case 'unboundedQuant':
+      return { ...x, body: part(x.body) };
+    case 'choose':
+      return { ...x, set: x.set && part(x.set), body: part(x.body) };
+    case 'if':
+      return { ...x, cond: part(x.cond), then: part(x.then), else: part(x.else) };
+    case 'case':
+      return { ...x, arms: x.arms.map((arm) => ({ guard: part(arm.guard), value: part(arm.value) })), other: x.other && part(x.other) };
+    case 'let':
+      return { ...x, defs: x.defs.map(callee), body: part(x.body) };
+    case 'boxAction':
+    case 'angleAction':
+      return { ...x, action: part(x.action), sub: part(x.sub) };
+    case 'fairness':
+      return { ...x, action: part(x.action), sub: part(x.sub), own: x.own && own(x.own) };
+  }
+}
+
 /** The operators that a node calls or passes on. */
 export function calledBy(x: X): readonly Callee[] {
   if (x.k !== 'call') return [];
@@ -265,167 +357,63 @@ export function boundBy(x: X): readonly (ParamSym | OpSym)[] {
   }
 }
 
-/** Whether an expression binds every parameter and local definition that it uses, so that it means the same in any scope. */
-export function isClosed(x: X): boolean {
-  const bound = new Set<Callee>();
-  const used = new Set<Callee>();
-  const visit = (y: X): void => {
-    for (const sym of boundBy(y)) bound.add(sym);
-    if (y.k === 'ref' && y.sym.k === 'param') used.add(y.sym);
-    for (const op of calledBy(y)) if (op.k === 'param' || (op.k === 'op' && op.captures && op.name !== 'LAMBDA')) used.add(op);
-    forEachChild(y, visit);
-  };
-  visit(x);
-  return [...used].every((sym) => bound.has(sym));
+/** Whether a LET defines it. Other definitions that use the names around them, such as a LAMBDA, are defined where they stand. */
+export function isLocal(op: Callee): boolean {
+  return op.k === 'op' && op.captures && op.name !== 'LAMBDA';
 }
 
-/** The parameters and bound variables of its surroundings that an expression mentions. */
-function freeParameters(x: X): ReadonlySet<ParamSym> {
-  const free = new Set<ParamSym>();
-  const add = (part: X | undefined, bound: readonly Callee[]): void => {
-    if (part !== undefined) for (const sym of freeParameters(part)) if (!bound.includes(sym)) free.add(sym);
+/** The parameters, bound variables and LET definitions of its surroundings that an expression mentions. */
+export function freeIn(x: X): ReadonlySet<ParamSym | OpSym> {
+  const free = new Set<ParamSym | OpSym>();
+  const add = (part: X | undefined, bound: readonly Callee[] = []): void => {
+    if (part !== undefined) for (const sym of freeIn(part)) if (!bound.includes(sym)) free.add(sym);
   };
   if (x.k === 'ref' && x.sym.k === 'param') free.add(x.sym);
-  if (x.k === 'let') {
-    // A name that one definition binds may be free in another.
+  else if (x.k === 'let') {
     for (const d of x.defs) add(d.body, d.params);
-    add(x.body, []);
-    return free;
+    add(x.body);
+    for (const d of x.defs) free.delete(d);
+  } else if (x.k === 'call') {
+    for (const op of calledBy(x)) {
+      if (op.k === 'op' && op.name === 'LAMBDA') add(op.captures ? op.body : undefined, op.params);
+      else if (op.k === 'param' || (op.k === 'op' && op.captures)) free.add(op);
+    }
+    for (const a of x.args) if (a.k !== 'opArg') add(a);
+  } else {
+    const bound = boundBy(x);
+    forEachChild(x, (part) => add(part, 'body' in x && part !== x.body ? [] : bound));
   }
-  for (const op of calledBy(x)) if (op.k === 'param') free.add(op);
-  const bound = boundBy(x);
-  forEachChild(x, (part) => add(part, bound));
   return free;
+}
+
+/** Whether an expression binds every parameter and local definition that it uses, so that it means the same in any scope. */
+export function isClosed(x: X): boolean {
+  return freeIn(x).size === 0;
+}
+
+/** Wraps an expression in the LET definitions that it uses, if `isKnown` accepts them. */
+export function withDefinitions(x: X, isKnown: (op: OpSym) => boolean = () => true): X {
+  const [defs, seen] = [new Set<OpSym>(), new Set<OpSym>()];
+  const visit = (y: X): void => {
+    for (const sym of freeIn(y)) {
+      if (sym.k !== 'op' || sym.body === undefined || seen.has(sym) || !isKnown(sym)) continue;
+      seen.add(sym);
+      // A definition comes after the definitions that it uses.
+      visit(sym.body);
+      defs.add(sym);
+    }
+  };
+  visit(x);
+  return defs.size === 0 ? x : { k: 'let', defs: [...defs], body: x, loc: x.loc };
 }
 
 /** Substitutes arguments for parameters, by wrapping the expression in a new definition and calling that. Parameters without an argument are unchanged. */
 export function withArguments(x: X, argumentOf: (sym: ParamSym) => Arg | undefined): X {
-  const params = [...freeParameters(x)];
+  const params = [...freeIn(x)].filter((sym) => sym.k === 'param');
   const given = params.map(argumentOf);
   if (given.every((a) => a === undefined)) return x;
   const { loc } = x;
-  const args = params.map((sym, i): Arg => given[i] ?? (sym.arity > 0 ? { k: 'opArg', op: sym, loc } : { k: 'ref', sym, loc }));
-  const own = { params, instanceParams: 0, native: undefined, recursive: false, captures: false } as const;
-  return { k: 'call', op: { k: 'op', name: 'LAMBDA', module: '', loc, body: x, ...own }, args, loc };
-}
-
-// Levels of expressions (Specifying Systems, 17.2): 0 constant, 1 state, 2 action, 3 temporal; parameters count as 0.
-
-const levels = new WeakMap<X, number>();
-/** Marks an expression whose level is being computed. */
-const OPEN = -1;
-let depth = 0;
-/** The expressions that were finished after a recursion met an open one. Their levels may be too low, so they are not kept. */
-let provisional: X[] | undefined;
-
-/** The level of an expression. Parameters count as constants; LET definitions and called operators are entered. */
-export function levelOf(x: X): number {
-  const known = levels.get(x);
-  if (known === OPEN) provisional ??= [];
-  // A recursive definition sees 0 for itself, and takes its level from the rest of its body.
-  if (known !== undefined) return Math.max(known, 0);
-  levels.set(x, OPEN);
-  depth += 1;
-  let level = 0;
-  try {
-    level = compute(x);
-    return level;
-  } finally {
-    levels.set(x, level);
-    depth -= 1;
-    if (depth > 0) provisional?.push(x);
-    else {
-      for (const part of provisional ?? []) if ((levels.get(part) ?? 0) < level) levels.delete(part);
-      provisional = undefined;
-    }
-  }
-}
-
-/** Whether a parameter's argument affects the level of the call. It does not if it occurs only under ENABLED. */
-const weights = new WeakMap<ParamSym, boolean>();
-
-function hasWeight(param: ParamSym, op: OpSym): boolean {
-  const known = weights.get(param);
-  if (known !== undefined || op.body === undefined || op.native !== undefined) return known ?? true;
-  weights.set(param, false); // the provisional answer for a recursive call
-  const weight = weighs(param, op.body) || !freeParameters(op.body).has(param);
-  weights.set(param, weight);
-  return weight;
-}
-
-function weighs(param: ParamSym, x: X): boolean {
-  if (x.k === 'ref') return x.sym === param;
-  if (x.k === 'prim' && x.op === 'ENABLED') return false;
-  if (x.k === 'call') {
-    const { op, args } = x;
-    const isUsed = (i: number): boolean => op.k !== 'op' || op.params[i] === undefined || hasWeight(op.params[i], op);
-    return op === param || args.some((a, i) => isUsed(i) && (a.k === 'opArg' ? a.op === param || reaches(a.op, param) : weighs(param, a)));
-  }
-  let found = false;
-  forEachChild(x, (child) => {
-    found ||= weighs(param, child);
-  });
-  return found;
-}
-
-function reaches(op: Callee, param: ParamSym): boolean {
-  return op.k === 'op' && op.captures && op.body !== undefined && weighs(param, op.body);
-}
-
-function compute(x: X): number {
-  // A LET definition counts only where it is used.
-  if (x.k === 'let') return levelOf(x.body);
-  let level = 0;
-  if (x.k === 'call') {
-    const { op } = x;
-    x.args.forEach((a, i) => {
-      const param = op.k === 'op' ? op.params[i] : undefined;
-      if (a.k !== 'opArg' && (op.k !== 'op' || param === undefined || hasWeight(param, op))) level = Math.max(level, levelOf(a));
-    });
-  } else
-    forEachChild(x, (c) => {
-      level = Math.max(level, levelOf(c));
-    });
-  switch (x.k) {
-    case 'ref':
-      return x.sym.k === 'var' ? 1 : 0;
-    case 'call':
-      for (const a of x.args) if (a.k === 'opArg' && a.op.k === 'op') level = Math.max(level, levelOfOperator(a.op));
-      return x.op.k === 'op' ? Math.max(level, levelOfOperator(x.op)) : level;
-    case 'prim':
-      // ENABLED A is a state predicate, whatever A is.
-      return x.op === 'ENABLED' ? 1 : Math.max(level, primitiveLevel(x.op, level));
-    case 'boxAction':
-    case 'angleAction':
-      return Math.max(level, 2);
-    case 'fairness':
-      return 3;
-    case 'unboundedQuant':
-      return x.q === 'AA' || x.q === 'EE' ? 3 : level;
-    default:
-      return level;
-  }
-}
-
-function primitiveLevel(op: string, argument: number): number {
-  switch (op) {
-    case "'":
-      return argument === 0 ? 0 : 2;
-    case 'UNCHANGED':
-      return argument === 0 ? 0 : 2;
-    case '[]':
-    case '<>':
-    case '~>':
-    case '-+->':
-      return 3;
-    default:
-      return 0;
-  }
-}
-
-/** The level of a definition's body (0 for operators of the standard modules). */
-export function levelOfOperator(op: OpSym): number {
-  return op.body === undefined ? 0 : levelOf(op.body);
+  return { k: 'call', op: definition('LAMBDA', params, x, loc), args: params.map((sym, i) => given[i] ?? passedOn(sym, loc)), loc };
 }
 
 /** The error for a variable that is evaluated without a state. */
@@ -452,8 +440,7 @@ export function variableIn(x: X, seen: Set<X> = new Set()): { readonly name: str
 export function asDefinition(body: X): X {
   if (!isCollection(body) || !isClosed(body)) return body;
   const { loc } = body;
-  const own = { params: [], instanceParams: 0, native: undefined, recursive: false, captures: false } as const;
-  return { k: 'call', op: { k: 'op', name: 'WITH', module: '', loc, body, substitute: true, ...own }, args: [], loc };
+  return { k: 'call', op: { ...definition('WITH', [], body, loc), substitute: true }, args: [], loc };
 }
 
 /** Is it written as a set or a function? */

@@ -1,131 +1,107 @@
-/** SANY's level checks (Specifying Systems, 17.2), which reject ill-formed temporal formulas and double primes. */
-import type { Loc } from '../common/errors.ts';
-import { type ConstSym, forEachChild, levelOf, levelOfOperator, type OpSym, type ParamSym, type VarSym, type X, type XOf } from './ir.ts';
-import { type Entry, LevelError, type Mistakes } from './scope.ts';
+/** Levels of expressions (Specifying Systems, 17.2): 0 constant, 1 state, 2 action, 3 temporal. They are computed once all names are resolved. */
+import { boundBy, type Callee, forEachChild, type OpSym, type ParamSym, type X, type XOf } from './ir.ts';
 
-/** Operators whose operands must not be actions. */
-const TEMPORAL: ReadonlySet<string> = new Set(['~>', '-+->']);
-const LOGICAL: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
+/** The level of an expression is the highest of `level` and the levels of the arguments for `params`. */
+interface Level {
+  readonly level: number;
+  /** The free parameters that count. One that occurs only under ENABLED does not. */
+  readonly params: readonly ParamSym[];
+}
 
-const LEVELS: readonly string[] = ['constants', 'states', 'steps', 'behaviours'];
-const SUBSCRIPTED = { boxAction: '[A]_v', angleAction: '<<A>>_v', fairness: 'WF_v(A) or SF_v(A)' } as const;
+const CONSTANT: Level = { level: 0, params: [] };
+const STATE: Level = { level: 1, params: [] };
+const TEMPORAL: ReadonlySet<string> = new Set(['[]', '<>', '~>', '-+->']);
 
-/** Checks the levels of resolved definitions and assumptions. @throws TlaError `parse` */
-export function checkLevels(
-  definitions: Iterable<Pick<OpSym, 'body'>>,
-  assumptions: readonly { readonly body: X }[],
-  mistakes: Mistakes | undefined,
-): void {
-  const known = new Map<ParamSym, boolean>();
-  const check = (x: X): void => {
-    if (x.k === 'prim') checkPrimitive(x);
-    else if (x.k === 'call') checkCall(x, known);
-    else if (x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness') {
-      if (levelOf(x.sub) > 1) fail(`The subscript of ${SUBSCRIPTED[x.k]} has a prime`, x.loc);
-    } else if (x.k === 'quant' && levelOf(x) === 3) {
-      const bound = x.bounds.find((b) => levelOf(b.set) === 2);
-      if (bound !== undefined) fail('The set of a quantified temporal formula has a prime', bound.set.loc);
+const levels = new WeakMap<X, Level>();
+
+/** The level of an expression. @param ofParameter the level of a free parameter's argument, which is otherwise constant */
+export function levelOf(x: X, ofParameter?: (sym: ParamSym) => number): number {
+  const { level, params } = levels.get(x) ?? new Computation().of(x);
+  return ofParameter === undefined ? level : params.reduce((most, sym) => Math.max(most, ofParameter(sym)), level);
+}
+
+/** The level of a definition's body (0 for operators of the standard modules). */
+export function levelOfOperator(op: OpSym): number {
+  return op.body === undefined ? 0 : levelOf(op.body);
+}
+
+function join(a: Level, b: Level): Level {
+  const more = b.params.filter((sym) => !a.params.includes(sym));
+  return b.level <= a.level && more.length === 0 ? a : { level: Math.max(a.level, b.level), params: [...a.params, ...more] };
+}
+
+function without(of: Level, bound: readonly Callee[]): Level {
+  return bound.length === 0 || of.params.length === 0 ? of : { ...of, params: of.params.filter((sym) => !bound.includes(sym)) };
+}
+
+class Computation {
+  /** Results that lack the contribution of an unfinished recursive definition, which is at depth `until`. */
+  private readonly begun: Map<X, { readonly result: Level; readonly until: number }> = new Map();
+  private readonly order: X[] = [];
+  private depth = 0;
+  private until = Infinity;
+
+  of(x: X): Level {
+    const known = levels.get(x);
+    if (known !== undefined) return known;
+    const begun = this.begun.get(x);
+    this.until = Math.min(this.until, begun?.until ?? Infinity);
+    if (begun !== undefined) return begun.result;
+    const { depth, until } = this;
+    const first = this.order.push(x) - 1;
+    this.begun.set(x, { result: CONSTANT, until: depth });
+    this.depth = depth + 1;
+    this.until = Infinity;
+    const result = this.compute(x);
+    this.depth = depth;
+    if (this.until < depth) this.begun.set(x, { result, until: this.until });
+    else {
+      levels.set(x, result);
+      while (this.order.length > first) this.begun.delete(this.order.pop() ?? x);
     }
-  };
-  const kept = (f: () => void): void => (mistakes === undefined ? f() : mistakes.keeping(f, undefined));
-  const visit = (x: X): void => {
-    kept(() => check(x));
-    forEachChild(x, visit);
-  };
-  for (const { body } of definitions) if (body !== undefined) visit(body);
-  for (const { body } of assumptions) {
-    visit(body);
-    const level = levelOf(body);
-    if (level > 0 && !asksTlc(body)) kept(() => fail(`An assumption is about constants, and this one is about ${LEVELS[level]}`, body.loc));
+    this.until = this.until < depth ? Math.min(this.until, until) : until;
+    return result;
   }
-}
 
-/**
- * Checks the levels of the expressions that an INSTANCE substitutes. In a module with variables, each must have the level of its
- * declaration. In a constant module, any level is allowed unless it makes an assumption temporal.
- * @throws TlaError `parse`
- */
-export function checkSubstitutions(
-  module: string,
-  declared: ReadonlyMap<ConstSym | VarSym, Entry>,
-  assumptions: readonly { readonly body: X }[],
-  loc: Loc,
-): void {
-  const isConstant = [...declared.keys()].every((sym) => sym.k === 'const');
-  if (isConstant && assumptions.every(({ body }) => levelOf(body) < 3)) return;
-  for (const [sym, entry] of declared) {
-    const most = sym.k === 'var' ? 1 : isConstant ? 2 : 0;
-    const level = entry.k === 'subst' ? levelOf(entry.value) : entry.k === 'substOp' && entry.op.k === 'op' ? levelOfOperator(entry.op) : 0;
-    if (level <= most) continue;
-    fail(
-      `INSTANCE ${module}: the replacement for ${sym.name} must ${['be constant', 'not contain a prime', 'not be temporal'][most]}`,
-      loc,
-    );
-  }
-}
-
-/** Whether it calls an operator of module TLC, whose arguments may not affect its level, as with Print. */
-function asksTlc(x: X, seen: Set<OpSym> = new Set()): boolean {
-  let found = false;
-  if (x.k === 'call' && x.op.k === 'op' && !seen.has(x.op)) {
-    seen.add(x.op);
-    found = x.op.native?.startsWith('TLC') === true || (x.op.body !== undefined && asksTlc(x.op.body, seen));
-  }
-  forEachChild(x, (child) => {
-    found ||= asksTlc(child, seen);
-  });
-  return found;
-}
-
-function fail(message: string, loc: Loc): never {
-  throw new LevelError(message, loc);
-}
-
-function checkPrimitive({ op, args, loc }: XOf<'prim'>): void {
-  const actions = args.filter((a) => levelOf(a) === 2);
-  const [action] = actions;
-  if (action === undefined) return;
-  if (op === 'UNCHANGED') fail('The argument of UNCHANGED already contains a prime', loc);
-  if (op === '[]' && action.k !== 'boxAction' && action.k !== 'let') fail('[] is applied to an action that is not of the form [A]_v', loc);
-  if (op === '<>' && action.k !== 'angleAction' && action.k !== 'let')
-    fail('<> is applied to an action that is not of the form <<A>>_v', loc);
-  if (TEMPORAL.has(op)) fail(`${op} takes state predicates and temporal formulas, not actions`, loc);
-  if (LOGICAL.has(op) && args.some((a) => levelOf(a) === 3)) fail(`${op} joins an action and a temporal formula`, loc);
-}
-
-function checkCall({ op, args, loc }: XOf<'call'>, known: Map<ParamSym, boolean>): void {
-  if (op.k !== 'op') return;
-  op.params.forEach((param, i) => {
-    const arg = args[i];
-    if (arg !== undefined && arg.k !== 'opArg' && levelOf(arg) > 1 && isPrimed(op, param, known))
-      fail(`${op.name} primes its argument ${i + 1}, which already contains a prime`, loc);
-  });
-}
-
-/** Whether the definition primes this parameter. */
-function isPrimed(op: OpSym, param: ParamSym, known: Map<ParamSym, boolean>): boolean {
-  const before = known.get(param);
-  if (before !== undefined) return before;
-  known.set(param, false); // the provisional answer for a recursive call
-  const visit = (x: X, below: boolean): boolean => {
-    if (x.k === 'ref') return below && x.sym === param;
-    let found = false;
-    if (x.k === 'call') {
-      const callee = x.op;
-      return x.args.some((a, i) => {
-        if (a.k === 'opArg') return a.op.k === 'op' && a.op.captures && a.op.body !== undefined && visit(a.op.body, below);
-        const inner = callee.k === 'op' ? callee.params[i] : undefined;
-        return visit(a, below || (callee.k === 'op' && inner !== undefined && isPrimed(callee, inner, known)));
-      });
-    }
+  private compute(x: X): Level {
+    if (x.k === 'ref') return x.sym.k === 'var' ? STATE : x.sym.k === 'param' ? { level: 0, params: [x.sym] } : CONSTANT;
+    // A LET definition counts only where it is used.
+    if (x.k === 'let') return this.of(x.body);
+    if (x.k === 'call') return this.ofCall(x);
     // ENABLED A is a state predicate, whatever A is.
-    const under = x.k === 'prim' && x.op === 'ENABLED' ? false : below || (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
-    forEachChild(x, (child) => {
-      found ||= visit(child, under);
+    if (x.k === 'prim' && x.op === 'ENABLED') return STATE;
+    let parts = CONSTANT;
+    forEachChild(x, (part) => {
+      parts = join(parts, this.of(part));
     });
-    return found;
-  };
-  const answer = op.body !== undefined && visit(op.body, false);
-  known.set(param, answer);
-  return answer;
+    return join(without(parts, boundBy(x)), { level: leastLevel(x, parts), params: [] });
+  }
+
+  private ofCall({ op, args }: XOf<'call'>): Level {
+    const isKnown = op.k === 'op' && op.body !== undefined && op.native === undefined && !this.isOpen(op);
+    const counted = isKnown && op.body !== undefined ? this.of(op.body).params : undefined;
+    return args.reduce((sum, arg, i) => {
+      if (counted !== undefined && op.k === 'op' && !counted.some((sym) => sym === op.params[i])) return sum;
+      return join(sum, arg.k === 'opArg' ? this.ofOperator(arg.op) : this.of(arg));
+    }, this.ofOperator(op));
+  }
+
+  /** As in SANY, every argument of a recursive operator counts. */
+  private isOpen(op: OpSym): boolean {
+    return op.recursive || (op.body !== undefined && this.begun.has(op.body));
+  }
+
+  private ofOperator(op: Callee): Level {
+    if (op.k === 'param') return { level: 0, params: [op] };
+    return op.k === 'const' || op.body === undefined ? CONSTANT : without(this.of(op.body), op.params);
+  }
+}
+
+function leastLevel(x: X, parts: Level): number {
+  if (x.k === 'boxAction' || x.k === 'angleAction') return 2;
+  if (x.k === 'fairness' || (x.k === 'unboundedQuant' && (x.q === 'AA' || x.q === 'EE'))) return 3;
+  if (x.k !== 'prim') return 0;
+  // An instance may substitute a constant for a variable. A parameter, however, may stand for a variable.
+  if (x.op === "'" || x.op === 'UNCHANGED') return parts.level === 0 && parts.params.length === 0 ? 0 : 2;
+  return TEMPORAL.has(x.op) ? 3 : 0;
 }

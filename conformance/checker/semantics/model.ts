@@ -1,23 +1,13 @@
 /** A model is a resolved module with its configuration applied. It is the input of the compiler. */
-import { formatLoc, type Loc, TlaError, withinStack } from '../common/errors.ts';
+import { formatLoc, TlaError, withinStack } from '../common/errors.ts';
 import type { CfgName, CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
 import { alwaysOf, type Conjunct, conjunctsOf, kindOf, stepsOf } from './conjuncts.ts';
-import {
-  type Callee,
-  type ConstSym,
-  forEachChild,
-  levelOf,
-  type Named,
-  type OpSym,
-  type ParamSym,
-  type ResolvedModule,
-  type VarSym,
-  variableIn,
-  type X,
-} from './ir.ts';
+import { flatten } from './flatten.ts';
+import type { Callee, ConstSym, Named, OpSym, ResolvedModule, VarSym, X } from './ir.ts';
+import { levelOf } from './levels.ts';
+import { configPlace, Overrides } from './overrides.ts';
 import { counted, Run, witnessed } from './run.ts';
-import { checkSignature } from './substitutions.ts';
 
 export type { Named } from './ir.ts';
 
@@ -29,20 +19,19 @@ export interface ImpliedAction {
 }
 
 export interface Model {
+  /** The module with the configuration's overrides applied. */
   readonly module: ResolvedModule;
   readonly heap: Heap;
   /** The state of the run that the specification can read and change, such as TLC's registers. */
   readonly run: Run;
-  /** Values that the configuration gives to constants and to definitions. */
-  readonly values: ReadonlyMap<Callee, number>;
-  /** The operators that replace constants and definitions (`C <- Op`). */
+  /** The values of the constants. A definition that the configuration gives a value has become a constant too. */
+  readonly values: ReadonlyMap<ConstSym, number>;
+  /** Always empty, like the next two, because the formulas already call the replacements. @deprecated */
   readonly replaced: ReadonlyMap<Callee, OpSym>;
-  /** The same for definitions of one module only (`C <-[Mod] Op`): by "Mod!C". */
   readonly replacedIn: ReadonlyMap<string, OpSym>;
-  /** The entries of `replaced` for definitions of extended modules, as they apply inside instances of those modules. The key is "Mod!C". */
   readonly replacedWithin: ReadonlyMap<string, OpSym>;
   readonly modelValues: ReadonlySet<string>;
-  /** Warnings about parts of the configuration that have no effect. */
+  /** Warnings about definitions and parts of the configuration that have no effect. */
   readonly warnings: readonly string[];
   readonly assumes: readonly Named[];
   readonly init: Named | undefined;
@@ -69,17 +58,16 @@ export interface Model {
 /** Applies a configuration to a module. @throws TlaError `config` if it names something that does not exist or does not fit */
 export function buildModel(module: ResolvedModule, config: Config, heap: Heap): Model {
   return withinStack(
-    () => modelOf(module, config, heap),
+    () => modelOf(module.written ?? module, config, heap),
     () => configPlace(config),
   );
 }
 
-function modelOf(module: ResolvedModule, config: Config, heap: Heap): Model {
-  const modelValues = new Set<string>();
-  registerNames(module, config, heap);
-  const binding = bindConstants(module, config, heap, modelValues);
-  const named = (names: readonly CfgName[], what: string): Named[] =>
-    names.map((n) => ({ name: n.name, x: operator(module, n, what, binding) }));
+function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
+  registerNames(written, config, heap);
+  const overrides = new Overrides(written, config, heap);
+  const module = flatten(written, overrides);
+  const named = (names: readonly CfgName[], what: string): Named[] => names.map((n) => ({ name: n.name, x: operator(module, n, what) }));
   const one = (n: CfgName | undefined, what: string): Named | undefined => (n === undefined ? undefined : named([n], what)[0]);
   const invariants = named(config.invariants, 'invariant');
   invariants.forEach((inv, i) => {
@@ -90,19 +78,25 @@ function modelOf(module: ResolvedModule, config: Config, heap: Heap): Model {
         config.invariants[i]?.loc,
       );
   });
-  const behaviour = behaviourOf(module, config, binding);
+  const behaviour = behaviourOf(module, config);
   const implied: Implied = { invariants: [], impliedInits: [], impliedActions: [], liveness: [] };
-  for (const p of config.properties)
-    classify({ name: p.name, x: operator(module, p, 'property', binding) }, binding, implied, module.variables);
+  for (const p of config.properties) classify({ name: p.name, x: operator(module, p, 'property') }, implied, module.variables);
   const possible = named(config.possible, 'possible');
   if (config.symmetry.length > 1) throw new TlaError('config', 'More than one SYMMETRY is given', config.symmetry[1]?.loc);
   return {
     module,
     heap,
     run: new Run(),
-    ...binding,
-    warnings: [...binding.warnings, ...config.periodic.map(({ name, loc }) => `${formatLoc(loc)}: _PERIODIC ${name} is never evaluated`)],
-    modelValues,
+    values: overrides.values,
+    ...{ replaced: new Map(), replacedIn: new Map(), replacedWithin: new Map() },
+    modelValues: overrides.modelValues,
+    warnings: [
+      ...(module.duplicates ?? []).map(
+        ({ name, loc }) => `${formatLoc(loc)}: this introduces ${name} a second time; the first one is used`,
+      ),
+      ...overrides.warnings,
+      ...config.periodic.map(({ name, loc }) => `${formatLoc(loc)}: _PERIODIC ${name} is never evaluated`),
+    ],
     assumes: module.assumes.map((a, i) => ({ name: a.name ?? `assumption ${i + 1}`, x: a.body })),
     ...behaviour,
     invariants: [...invariants, ...implied.invariants],
@@ -160,287 +154,41 @@ function registerNames(module: ResolvedModule, config: Config, heap: Heap): void
   for (const name of module.names) heap.name(name);
 }
 
-type ConstantBinding = Pick<Model, 'values' | 'replaced' | 'replacedIn' | 'replacedWithin' | 'warnings'>;
-
-function bindConstants(module: ResolvedModule, config: Config, heap: Heap, modelValues: Set<string>): ConstantBinding {
-  const warnings: string[] = [];
-  const values = new Map<Callee, number>();
-  const replaced = new Map<Callee, OpSym>();
-  const replacedIn = new Map<string, OpSym>();
-  const replacedWithin = new Map<string, OpSym>();
-  const into = { values, replaced, replacedIn, replacedWithin };
-  const lines = config.assignments.filter((a) => a.args !== undefined);
-  for (const table of tablesOf(lines, (value) => cfgValue(value, heap, modelValues), values)) {
-    const isOwn = table.module === undefined || table.module === module.name;
-    const sym = isOwn ? module.lookup(table.name) : module.definitionIn(partOf(module, table.module ?? '', table.loc), table.name);
-    if (sym === undefined || sym.k === 'var') warnings.push(unknownName(table, module.name));
-    else replaceBy(module, table, table.op, into);
-  }
-  for (const a of config.assignments) {
-    if (a.args !== undefined) continue;
-    if (a.module !== undefined && a.module !== module.name) {
-      const { name, loc } = a;
-      const found = module.definitionIn(partOf(module, a.module, loc), name);
-      if (found === undefined || found.native !== undefined) {
-        const why = found === undefined ? 'which does not define it' : 'which is built in: only <- can replace it';
-        warnings.push(`${formatLoc(loc)}: the configuration gives a value to ${name} of module ${a.module}, ${why}; it is ignored`);
-        continue;
-      }
-      const by = valueOperator(name, found.module, loc);
-      values.set(by, cfgValue(a.value, heap, modelValues));
-      replacedIn.set(`${found.module}!${name}`, by);
-      continue;
-    }
-    const sym = module.lookup(a.name);
-    // As in TLC, a value for an unknown name is ignored with a warning.
-    if (sym === undefined || sym.k === 'var') {
-      if (sym !== undefined || !declaresModelValue(a, config)) warnings.push(unknownName(a, module.name));
-      continue;
-    }
-    giveValue(sym, cfgValue(a.value, heap, modelValues), a.loc, into);
-  }
-  for (const r of config.replacements) replace(module, r, into);
-  for (const [sym, by] of replaced) if (usesItself(by, replaced)) replaced.set(sym, { ...by, recursive: true });
-  for (const c of module.constants) {
-    if (!values.has(c) && !replaced.has(c))
-      throw new TlaError('config', `The configuration gives no value to the constant ${c.name}`, { ...configPlace(config) });
-  }
-  return { values, replaced, replacedIn, replacedWithin, warnings };
-}
-
-/** Whether a replacement becomes recursive, as in `Next <- Mine` with `Mine == Next /\ x < 3`. */
-function usesItself(by: OpSym, replaced: ReadonlyMap<Callee, OpSym>): boolean {
-  const seen = new Set<Callee>();
-  const isUsed = (op: Callee): boolean => {
-    const stands = replaced.get(op) ?? op;
-    if (stands === by && stands !== op) return true;
-    if (seen.has(stands) || stands.k !== 'op' || stands.body === undefined) return false;
-    seen.add(stands);
-    return isIn(stands.body);
-  };
-  const isIn = (x: X): boolean => {
-    const named = x.k === 'ref' && x.sym.k === 'const' ? [x.sym] : [];
-    const called = x.k === 'call' ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : named;
-    let found = called.some(isUsed);
-    forEachChild(x, (part) => {
-      found ||= isIn(part);
-    });
-    return found;
-  };
-  return by.body !== undefined && isIn(by.body);
-}
-
-/** Checks that the specification includes a module of this name. */
-function partOf(module: ResolvedModule, name: string, loc: Loc): string {
-  if (module.has(name)) return name;
-  throw new TlaError('config', `The configuration names module ${name}, which the specification does not use`, loc);
-}
-
-/** The placeholder operator that carries the value of `C = [Mod] v`. */
-function valueOperator(name: string, module: string, loc: Loc): OpSym {
-  const none = { body: undefined, native: undefined, recursive: false, captures: false };
-  return { k: 'op', name, module, loc, params: [], instanceParams: 0, ...none };
-}
-
-type Assignment = Config['assignments'][number];
-
-/**
- * Whether a line such as `w1 = w1` only declares a model value. Another line must use that value or a numbered sibling, as in `Writers = {w2}`,
- * because the name may otherwise be a misspelled definition.
- */
-function declaresModelValue({ name, value }: Assignment, { assignments }: Config): boolean {
-  const stem = (text: string): string => text.replace(/\d+$/, '#');
-  const isOwnName = (left: string, v: CfgValue): boolean => v.k === 'model' && v.name === left;
-  const uses = (v: CfgValue): boolean => (v.k === 'set' ? v.items.some(uses) : v.k === 'model' && stem(v.name) === stem(name));
-  return isOwnName(name, value) && assignments.some((a) => !isOwnName(a.name, a.value) && [a.value, ...(a.args ?? [])].some(uses));
-}
-
-function unknownName({ name, loc, module = '' }: Assignment, root: string): string {
-  const of = module === '' ? root : module;
-  return `${formatLoc(loc)}: the configuration gives a value to ${name}, which is no constant or definition of module ${of}; it is ignored`;
-}
-
-/** The operators that the configuration defines as tables, as in `Op(1) = v`, `Op(2) = w`. The first matching line wins. */
-function tablesOf(
-  lines: readonly Assignment[],
-  toValue: (value: CfgValue) => number,
-  values: Map<Callee, number>,
-): readonly (Assignment & { readonly op: OpSym })[] {
-  const keyOf = ({ module, name }: Assignment): string => `${module}!${name}`;
-  const firsts = new Map([...lines].reverse().map((line) => [keyOf(line), line]));
-  return [...firsts.values()].map((first) => {
-    const { name, loc } = first;
-    const params = (first.args ?? []).map((_, i): ParamSym => ({ k: 'param', name: `_${i + 1}`, arity: 0, loc }));
-    const constant = (given: CfgValue): X => {
-      const op = valueOperator(name, '', loc);
-      values.set(op, toValue(given));
-      return { k: 'call', op, args: [], loc };
-    };
-    const arms = lines
-      .filter((line) => keyOf(line) === keyOf(first))
-      .map(({ args = [], value, loc: place }) => {
-        if (args.length !== params.length) throw new TlaError('config', `${name} has values for different numbers of arguments`, place);
-        const isEqual = (arg: CfgValue, sym: ParamSym): X => ({ k: 'prim', op: '=', args: [constant(arg), { k: 'ref', sym, loc }], loc });
-        const guards = params.flatMap((sym, i) => args.slice(i, i + 1).map((arg) => isEqual(arg, sym)));
-        return { guard: { k: 'prim', op: '/\\', args: guards, loc }, value: constant(value) } as const;
-      });
-    const none = `The configuration gives the operator ${name} no value for these arguments`;
-    return { ...first, op: { ...valueOperator(name, '', loc), params, body: { k: 'case', arms, other: undefined, none, loc } } };
-  });
-}
-
-/** The overrides that have been read so far. */
-interface Given {
-  readonly values: Map<Callee, number>;
-  readonly replaced: Map<Callee, OpSym>;
-  readonly replacedIn: Map<string, OpSym>;
-  readonly replacedWithin: Map<string, OpSym>;
-}
-
-/** One `C <- Op`. A constant on the right stands for its value. */
-function replace(module: ResolvedModule, r: Config['replacements'][number], into: Given): void {
-  const by = module.lookup(r.by) ?? builtIn(module, r);
-  if (by === undefined || by.k === 'var')
-    throw new TlaError('config', `The configuration replaces ${r.name} by ${r.by}, which module ${module.name} does not define`, r.loc);
-  if (by.k === 'const') {
-    const value = into.values.get(by);
-    if (value === undefined)
-      throw new TlaError('config', `The configuration replaces ${r.name} by ${r.by}, a constant without a value`, r.loc);
-    if (r.module === undefined || r.module === module.name) return giveValue(target(module, r.name, r.loc), value, r.loc, into);
-    const constant = valueOperator(by.name, module.name, r.loc);
-    into.values.set(constant, value);
-    return replaceBy(module, r, constant, into);
-  }
-  replaceBy(module, r, by, into);
-}
-
-/** A definition has the value within each instance of its module, too. */
-function giveValue(sym: ConstSym | OpSym, value: number, loc: Loc, { values, replacedWithin }: Given): void {
-  values.set(sym, value);
-  if (!isExtended(sym)) return;
-  const within = valueOperator(sym.name, sym.module, loc);
-  values.set(within, value);
-  replacedWithin.set(`${sym.module}!${sym.name}`, within);
-}
-
-/** The error points at the variable that makes the replacement non-constant, if there is one. */
-function notConstant({ name, loc }: Replaced, by: string, body: X): TlaError {
-  const message = `The configuration replaces the constant ${name} by ${by}, which is not constant`;
-  return new TlaError('config', message, variableIn(body)?.loc ?? loc);
-}
-
-type Replaced = Pick<Config['replacements'][number], 'name' | 'module' | 'loc'>;
-
-function replaceBy(module: ResolvedModule, r: Replaced, by: OpSym, into: Given): void {
-  const sym = replacedSymbol(module, r);
-  checkSignature(r, sym, by);
-  if (sym.k === 'const' && sym.arity === 0 && by.body !== undefined && levelOf(by.body) > 0) throw notConstant(r, by.name, by.body);
-  // A native operator has a single symbol, but other definitions have one per instance.
-  if (r.module !== undefined && r.module !== module.name && sym.k === 'op' && sym.native === undefined) {
-    into.replacedIn.set(`${sym.module}!${r.name}`, by);
-    return;
-  }
-  into.replaced.set(sym, by);
-  if (isExtended(sym)) into.replacedWithin.set(`${sym.module}!${r.name}`, by);
-}
-
-const replacedSymbol = (module: ResolvedModule, { name, module: part, loc }: Replaced): ConstSym | OpSym =>
-  part === undefined || part === module.name ? target(module, name, loc) : targetIn(module, part, name, loc);
-
-/** Wraps a built-in value, as in `C <- TRUE`, in a definition. As in TLC, an operator gets that value for all arguments. */
-function builtIn(module: ResolvedModule, r: Config['replacements'][number]): OpSym | undefined {
-  const { by, loc } = r;
-  const isTruth = by === 'TRUE' || by === 'FALSE';
-  if (!isTruth && by !== 'BOOLEAN' && by !== 'STRING') return undefined;
-  const sym = replacedSymbol(module, r);
-  const params = sym.k === 'op' ? sym.params.slice(sym.instanceParams) : [];
-  const body: X = isTruth ? { k: 'bool', value: by === 'TRUE', loc } : { k: 'prim', op: by, args: [], loc };
-  return { ...valueOperator(by, '', loc), params, body };
-}
-
-/** Whether this or an extended module defines it. A replacement then also applies inside every instance of that module. */
-function isExtended(sym: ConstSym | OpSym): sym is OpSym {
-  return sym.k === 'op' && sym.outside !== true && sym.body !== undefined;
-}
-
-function configPlace(config: Config): Loc {
-  return { source: config.source, line: 1, col: 1, endLine: 1, endCol: 1 };
-}
-
-function target(module: ResolvedModule, name: string, loc: Loc): ConstSym | OpSym {
-  const sym = module.lookup(name);
-  if (sym === undefined || sym.k === 'var')
-    throw new TlaError(
-      'config',
-      `The configuration gives a value to ${name}, which is no constant or definition of module ${module.name}`,
-      loc,
-    );
-  return sym;
-}
-
-/** Resolves a name with `[Mod]` in that module or a module that it extends. */
-function targetIn(module: ResolvedModule, part: string, name: string, loc: Loc): OpSym {
-  const found = module.definitionIn(partOf(module, part, loc), name);
-  if (found === undefined)
-    throw new TlaError('config', `The configuration replaces ${name} of module ${part}, which does not define it`, loc);
-  return found;
-}
-
-function cfgValue(v: CfgValue, heap: Heap, modelValues: Set<string>): number {
-  switch (v.k) {
-    case 'num':
-      return heap.int(Number(v.value));
-    case 'str':
-      return heap.str(v.value);
-    case 'bool':
-      return v.value ? 2 : 0;
-    case 'model':
-      modelValues.add(v.name);
-      return heap.model(v.name);
-    case 'set': {
-      const base = heap.begin();
-      for (const i of v.items) heap.push(cfgValue(i, heap, modelValues));
-      return heap.setFrom(base);
-    }
-  }
-}
-
 /** The expression that a configuration entry names: a definition without arguments. */
-function operator(module: ResolvedModule, n: CfgName, what: string, binding: ConstantBinding): X {
+function operator(module: ResolvedModule, n: CfgName, what: string): X {
   const sym = module.lookup(n.name);
   if (sym === undefined) throw new TlaError('config', `The ${what} ${n.name} is not defined in module ${module.name}`, n.loc);
   if (sym.k === 'var') throw new TlaError('config', `The ${what} ${n.name} is a variable, not a definition`, n.loc);
   if (sym.k === 'const') return { k: 'ref', sym, loc: n.loc };
-  const op = binding.replaced.get(sym) ?? sym;
-  if (op.params.length > 0) throw new TlaError('config', `The ${what} ${n.name} takes arguments`, n.loc);
-  return { k: 'call', op, args: [], loc: op.loc };
+  if (sym.params.length > 0) throw new TlaError('config', `The ${what} ${n.name} takes arguments`, n.loc);
+  return { k: 'call', op: sym, args: [], loc: sym.loc };
 }
 
 type Behaviour = Pick<Model, 'init' | 'next' | 'vars' | 'fairness'>;
 
-function behaviourOf(module: ResolvedModule, config: Config, binding: ConstantBinding): Behaviour {
+function behaviourOf(module: ResolvedModule, config: Config): Behaviour {
   const { specification } = config;
   if (specification !== undefined) {
     if (config.init !== undefined || config.next !== undefined)
       throw new TlaError('config', 'The configuration has both SPECIFICATION and INIT or NEXT', specification.loc);
-    const spec = operator(module, specification, 'specification', binding);
-    return specificationOf(specification, spec, binding, module.variables.length > 0);
+    const spec = operator(module, specification, 'specification');
+    return specificationOf(specification, spec, module.variables.length > 0);
   }
   if (config.init === undefined && config.next === undefined) return { init: undefined, next: undefined, vars: undefined, fairness: [] };
   if (config.init === undefined) throw new TlaError('config', 'The configuration has NEXT without INIT', config.next?.loc);
   if (config.next === undefined) throw new TlaError('config', 'The configuration has INIT without NEXT', config.init.loc);
-  const init = { name: config.init.name, x: operator(module, config.init, 'initial predicate', binding) };
-  const next = { name: config.next.name, x: operator(module, config.next, 'next-state relation', binding) };
+  const init = { name: config.init.name, x: operator(module, config.init, 'initial predicate') };
+  const next = { name: config.next.name, x: operator(module, config.next, 'next-state relation') };
   return { init, next, vars: undefined, fairness: [] };
 }
 
 /** Splits `Init /\ [][Next]_vars /\ Fairness`. */
-function specificationOf(name: CfgName, spec: X, binding: ConstantBinding, hasVariables: boolean): Behaviour {
+function specificationOf(name: CfgName, spec: X, hasVariables: boolean): Behaviour {
   const inits: X[] = [];
   const fairness: X[] = [];
   let next: Named | undefined;
   let vars: X | undefined;
-  for (const conjunct of conjunctsOf({ name: name.name, x: spec }, binding, false)) {
+  for (const conjunct of conjunctsOf({ name: name.name, x: spec }, false)) {
     const { x, close } = conjunct;
     const step = stepsOf(conjunct);
     // As in TLC, it has to be written `x = TRUE`.
@@ -454,7 +202,7 @@ function specificationOf(name: CfgName, spec: X, binding: ConstantBinding, hasVa
       if (next !== undefined)
         throw new TlaError('config', `The specification ${name.name} has more than one next-state relation`, name.loc);
       const action = close(step.action);
-      next = { name: action.k === 'call' && action.op.name !== 'LAMBDA' ? action.op.name : 'Next', x: action };
+      next = { name: action.k === 'call' && action.op.name !== 'LAMBDA' ? (action.replaces ?? action.op).name : 'Next', x: action };
       vars = close(step.sub);
     }
   }
@@ -488,13 +236,13 @@ interface Implied {
 /** Splits one property into its invariants, initial predicates, step predicates and liveness conditions. */
 export function impliedBy(model: Model, property: Named): Implied {
   const implied: Implied = { invariants: [], impliedInits: [], impliedActions: [], liveness: [] };
-  classify(property, model, implied, model.module.variables);
+  classify(property, implied, model.module.variables);
   return implied;
 }
 
 /** Sorts the conjuncts of a PROPERTY, as TLC does, into initial predicates, invariants, action properties and the rest. */
-function classify(property: Named, binding: ConstantBinding, into: Implied, variables: readonly VarSym[]): void {
-  for (const conjunct of conjunctsOf(property, binding, true)) {
+function classify(property: Named, into: Implied, variables: readonly VarSym[]): void {
+  for (const conjunct of conjunctsOf(property, true)) {
     const { name, x, isOfMany, close } = conjunct;
     const kind = kindOf(conjunct);
     const always = alwaysOf(x) ?? x;

@@ -13,10 +13,11 @@ import {
   type VarSym,
   type X,
 } from './ir.ts';
-import { checkLevels, checkSubstitutions } from './levels.ts';
+import { checkLevels, checkSubstitutions } from './level-checks.ts';
 import { namesInOrder } from './names.ts';
+import { copied, type Instance, originOf, type Statement, written } from './origins.ts';
 import { type ResolveContext, resolveDefinition, resolveExpr } from './resolve.ts';
-import { type Entry, Mistakes, nativeEntries, paramSym, recursivePlaceholder, Scope, Unreadable } from './scope.ts';
+import { definitionIn, type Entry, Mistakes, nativeEntries, paramSym, recursivePlaceholder, Scope, Unreadable } from './scope.ts';
 import { Substitutions } from './substitutions.ts';
 
 /** Returns the text of the module `name`, which the module in `from` refers to, or undefined if it is not found. */
@@ -34,6 +35,7 @@ export interface LoaderOptions {
 interface Context {
   /** The surroundings that give values to declared names; undefined for the root. */
   readonly substitution: ((sym: ConstSym | VarSym) => Entry) | undefined;
+  readonly instance: Instance | undefined;
   readonly instanceParams: readonly ParamSym[];
   readonly modules: Map<string, ModuleScope>;
   readonly constants: ConstSym[];
@@ -53,6 +55,7 @@ interface Context {
 function newContext(parts: Partial<Context>): Context {
   return {
     substitution: undefined,
+    instance: undefined,
     instanceParams: [],
     modules: new Map(),
     constants: [],
@@ -115,7 +118,8 @@ class Loader {
   private readonly scopes: Map<string, Scope> = new Map();
   /** Texts that came from the engine's own library. */
   private readonly standard: Set<Source> = new Set();
-  private readonly theorems: { readonly body: X }[] = [];
+  /** The definitions and theorems of the user's modules, in every instance. Their levels are checked at the end. */
+  private readonly formulas: Pick<OpSym, 'body'>[] = [];
   /** Keyed by name and location, because a module is resolved once for each of its instances. */
   private readonly duplicates: Map<string, Duplicate> = new Map();
   private readonly mistakes: Mistakes | undefined;
@@ -142,7 +146,7 @@ class Loader {
     const resolved = this.module(module, ctx, undefined);
     this.place = undefined;
     for (const check of this.instances) this.kept(check);
-    checkLevels([...this.ownDefinitions(ctx), ...this.theorems], ctx.assumes, this.mistakes);
+    checkLevels(this.formulas, ctx.assumes, this.mistakes);
     return {
       name: module.name,
       constants: ctx.constants,
@@ -155,28 +159,16 @@ class Loader {
       duplicates: [...this.duplicates.values()],
       has: (name) => this.scopes.has(name) || this.natives.has(name),
       definitionIn: (name, of) => {
-        const entry = this.natives.get(name)?.get(of) ?? this.scopes.get(name)?.names.get(of);
+        const entry = entryAt(this.natives.get(name) ?? this.scopes.get(name)?.names, of);
         return entry?.k === 'op' ? entry.op : undefined;
       },
       names: namesInOrder(module, (name) => this.parsed.get(name)),
       lookup(name) {
-        const parts = name.split('!');
-        let entry = resolved.scope.lookup(parts[0] ?? '');
-        for (const part of parts.slice(1)) entry = entry?.k === 'instance' ? entry.entries.get(part) : undefined;
+        const entry = entryAt(resolved.scope.names, name);
         if (entry?.k === 'op') return entry.op.isFact ? undefined : entry.op;
         return entry?.k === 'sym' && entry.sym.k !== 'param' ? entry.sym : undefined;
       },
     };
-  }
-
-  /** The definitions of the specification and the modules that it extends, except the engine's library. */
-  private ownDefinitions({ scopes }: Context): Iterable<OpSym> {
-    const found = new Set<OpSym>();
-    for (const [scope, name] of scopes) {
-      const text = this.parsed.get(name)?.source;
-      if (text !== undefined && !this.standard.has(text)) for (const e of scope.names.values()) if (e.k === 'op') found.add(e.op);
-    }
-    return found;
   }
 
   /**
@@ -239,9 +231,8 @@ class Loader {
     for (const ext of module.extends) this.extend(ext.name, resolved, ctx, module, ext.loc);
     const declared = new Map<string, OpSym>();
     for (const unit of module.units) this.kept(() => this.unit(unit, module, resolved, ctx, declared));
-    for (const [name, op] of declared) {
-      if (op.body === undefined) resolved.scope.refuse(new TlaError('parse', `${name} is declared RECURSIVE but not defined`, op.loc));
-    }
+    for (const [name, op] of declared)
+      resolved.scope.refuse(new TlaError('parse', `${name} is declared RECURSIVE but not defined`, op.loc));
     this.reading.pop();
     if (isFirst && (ctx.substitution === undefined || this.declaresNothing(module.name))) this.all.push(...resolved.definitions);
     return resolved;
@@ -297,15 +288,18 @@ class Loader {
       case 'opDef':
       case 'fcnDef': {
         const before = declared.get(unit.name);
-        const op = resolveDefinition(unit, scope, rctx, false, before);
+        const op = written(resolveDefinition(unit, scope, rctx, false, before), ctx.instance);
+        if (!this.standard.has(module.source) && !ctx.own) this.formulas.push(op);
         if (this.standard.has(module.source) && NATIVE_DEFINITIONS.get(module.name)?.has(unit.name))
           op.native = `${module.name}!${unit.name}`;
         into.definitions.push(op);
-        if (before === undefined) scope.define(unit.name, { k: 'op', op, prefix: ctx.instanceParams, local: unit.local }, unit.nameLoc);
+        // As in SANY, a RECURSIVE operator is exported even if its definition is LOCAL.
+        if (!declared.delete(unit.name))
+          scope.define(unit.name, { k: 'op', op, prefix: ctx.instanceParams, local: unit.local }, unit.nameLoc);
         return;
       }
       case 'moduleDef':
-        scope.define(unit.name, this.namedInstance(unit, module, into, ctx), unit.nameLoc);
+        this.namedInstance(unit, module, into, ctx);
         return;
       case 'instance':
         this.unnamedInstance(unit, module, into, ctx);
@@ -332,7 +326,7 @@ class Loader {
     if (unit.body === undefined) return;
     try {
       const body = resolveExpr(unit.body, into.scope, this.resolveContext(module, into, ctx));
-      if (ctx.substitution === undefined) this.theorems.push({ body });
+      if (ctx.substitution === undefined) this.formulas.push({ body });
       this.fact(unit, body, module, into, ctx);
     } catch (e) {
       if (!(e instanceof TlaError && e.errorClass === 'unsupported')) throw e;
@@ -342,21 +336,8 @@ class Loader {
   /** The name of an assumption or theorem stands for its formula. */
   private fact(unit: Extract<Unit, { k: 'assume' | 'theorem' }>, body: X, module: Module, into: ModuleScope, ctx: Context): void {
     if (unit.name === undefined) return;
-    const params = ctx.instanceParams;
-    const op: OpSym = {
-      k: 'op',
-      name: unit.name,
-      module: module.name,
-      loc: unit.loc,
-      params,
-      instanceParams: params.length,
-      body,
-      native: undefined,
-      recursive: false,
-      captures: false,
-      isFact: true,
-    };
-    into.scope.define(unit.name, { k: 'op', op, prefix: params, local: false }, unit.loc);
+    const op: OpSym = { ...definitionIn(this.resolveContext(module, into, ctx), unit.name, [], unit.loc), body, isFact: true };
+    into.scope.define(unit.name, { k: 'op', op: written(op, ctx.instance), prefix: ctx.instanceParams, local: false }, unit.loc);
   }
 
   private resolveContext(module: Module, into: ModuleScope, ctx: Context): ResolveContext {
@@ -371,7 +352,12 @@ class Loader {
   /** Declares a name as a symbol of the root context, or as its substitute in an instance. */
   private declare(scope: Scope, ctx: Context, sym: ConstSym | VarSym): void {
     if (scope.declares(sym.name, sym)) return ctx.substitution === undefined ? this.ignore(sym.name, sym.loc, 'declaration') : undefined;
-    if (ctx.substitution !== undefined) return scope.define(sym.name, replacedBy(ctx, ctx.substitution(sym), sym), sym.loc);
+    if (ctx.substitution !== undefined) {
+      const entry = replacedBy(ctx, ctx.substitution(sym), sym);
+      if (entry.k === 'subst' || entry.k === 'substOp')
+        ctx.instance?.substitutes.set(sym.loc, entry.k === 'subst' ? entry.value : entry.op);
+      return scope.define(sym.name, entry, sym.loc);
+    }
     // Modules that are extended together may declare the same variable: TLC knows it by its name.
     const known = sym.k === 'var' ? ctx.variablesByName.get(sym.name) : undefined;
     scope.define(sym.name, { k: 'sym', sym: known ?? sym, local: false }, sym.loc);
@@ -382,24 +368,36 @@ class Loader {
     }
   }
 
-  private namedInstance(unit: Extract<Unit, { k: 'moduleDef' }>, module: Module, into: ModuleScope, ctx: Context): Entry {
+  private namedInstance(unit: Extract<Unit, { k: 'moduleDef' }>, module: Module, into: ModuleScope, ctx: Context): void {
     const params = unit.params.map(paramSym);
-    const inner = new Scope(into.scope);
-    inner.bind(params);
-    const all = [...ctx.instanceParams, ...params];
-    const resolved = this.instance(unit.instance, module, { ...into, scope: inner }, ctx, all);
-    const entries = new Map([...resolved].map(([n, e]) => [n, seenFromOutside(e)] as const));
-    return { k: 'instance', prefix: ctx.instanceParams, params, entries, module: unit.instance.module, local: unit.local };
+    const scope = new Scope(into.scope);
+    scope.bind(params);
+    let prefix = ctx.instanceParams;
+    let inner = this.instance(unit.instance, module, { ...into, scope }, ctx, [...prefix, ...params]);
+    // In a LET, the substitutes may use the names that are bound around it. These become parameters of the instance.
+    const around = inner.uses.filter((sym) => !prefix.includes(sym) && !params.includes(sym));
+    if (around.length > 0) {
+      prefix = [...prefix, ...around];
+      inner = this.instance(unit.instance, module, { ...into, scope }, ctx, [...prefix, ...params]);
+    }
+    const statement = { loc: unit.loc, module: module.name, instance: ctx.instance };
+    const isSubstituted = !this.declaresNothing(unit.instance.module);
+    const entries = new Map([...inner.entries].map(([name, e]) => [name, seenFromOutside(e, statement, () => isSubstituted)]));
+    const entry: Entry = { k: 'instance', prefix, params, entries, module: unit.instance.module, local: unit.local };
+    if (!ctx.scopes.has(into.scope)) into.scope.define(unit.name, entry, unit.nameLoc);
+    else if (!into.scope.import(unit.name, entry, unit.nameLoc, 'instance')) this.ignore(unit.name, unit.loc, 'instance');
   }
 
   private unnamedInstance(unit: Extract<Unit, { k: 'instance' }>, module: Module, into: ModuleScope, ctx: Context): void {
-    const entries = this.instance(unit.instance, module, into, ctx, ctx.instanceParams);
-    for (const [name, inner] of entries) {
-      // To instantiate a module that declares nothing is to extend it.
-      const e = inner.k === 'op' && !unit.local && this.declaresNothing(inner.op.module) ? inner : seenFromOutside(inner);
-      if (e.k === 'op' && !into.definitions.includes(e.op) && e.op.native === undefined) into.definitions.push(e.op);
-      const isBound = into.scope.import(name, unit.local && !e.local ? { ...e, local: true } : e, unit.loc, 'instance');
-      if (!isBound) this.ignore(name, unit.loc, 'instance');
+    const statement = { loc: unit.loc, module: module.name, instance: ctx.instance };
+    // To instantiate a module that declares nothing is to extend it, unless the instance is local.
+    const isSubstituted = (op: OpSym): boolean =>
+      !this.declaresNothing(unit.instance.module) && !this.declaresNothing(originOf(op)?.home ?? op.module);
+    for (const [name, inner] of this.instance(unit.instance, module, into, ctx, ctx.instanceParams).entries) {
+      const e = seenFromOutside(inner, statement, (op) => isSubstituted(op) || (unit.local ? false : undefined));
+      const isNew = into.scope.names.get(name) === undefined;
+      if (!into.scope.import(name, { ...e, local: unit.local }, unit.loc, 'instance')) this.ignore(name, unit.loc, 'instance');
+      if (isNew && e.k === 'op' && e.op.native === undefined) into.definitions.push(e.op);
     }
   }
 
@@ -410,41 +408,54 @@ class Loader {
     return !declares && module.extends.every((e) => this.declaresNothing(e.name));
   }
 
-  /** The definitions of an instantiated module, with its declared names replaced. Declarations themselves are not exported. */
-  private instance(instance: InstanceOf, module: Module, into: ModuleScope, ctx: Context, params: readonly ParamSym[]): Map<string, Entry> {
+  /** The definitions of an instantiated module, with its declared names replaced, and the parameters that the substitutes use. */
+  private instance(
+    instance: InstanceOf,
+    module: Module,
+    into: ModuleScope,
+    ctx: Context,
+    instanceParams: readonly ParamSym[],
+  ): { readonly entries: ReadonlyMap<string, Entry>; readonly uses: readonly ParamSym[] } {
     const substitutions = new Substitutions(instance, into.scope, this.resolveContext(module, into, ctx));
     const native = NATIVE_MODULES.get(instance.module);
-    if (native !== undefined) substitutions.finish();
-    // An instance has definitions of its own: `Nat <- [Mod]Op` replaces what Mod instantiates, and nothing else.
-    if (native !== undefined)
-      return new Map(
-        [...nativeEntries(instance.module, native, this.natives)].map(([n, e]) => [
-          n,
-          e.k === 'op' ? { ...e, op: { ...e.op, module: module.name } } : e,
-        ]),
-      );
+    if (native !== undefined) {
+      substitutions.finish();
+      return { entries: nativeEntries(instance.module, native, this.natives), uses: [] };
+    }
     const nested = into.nested.get(instance.module);
     const target = nested?.module ?? this.load(instance.module, module.source, instance.loc);
-    const substitution = (sym: ConstSym | VarSym): Entry => substitutions.of(sym);
+    const parts = (): Partial<Context> => ({
+      substitution: (sym) => substitutions.of(sym),
+      instance: { substitutes: new Map(), outer: ctx.instance },
+      instanceParams,
+    });
     let second: Context | undefined;
     const again = (): Context => {
-      second ??= this.again(target, { substitution, instanceParams: params, own: true }, nested?.scope);
+      second ??= this.again(target, { ...parts(), own: true }, nested?.scope);
       return second;
     };
-    const inner = newContext({ substitution, instanceParams: params, again });
+    const inner = newContext({ ...parts(), again });
     const resolved = this.module(target, inner, nested?.scope);
     this.instances.push(() => checkSubstitutions(instance.module, substitutions.declared, inner.assumes, instance.loc));
+    // Declarations are not exported.
     const declaredNames = substitutions.finish();
-    return new Map([...resolved.scope.names].filter(([name, e]) => !e.local && !declaredNames.has(name)));
+    const entries = new Map([...resolved.scope.names].filter(([name, e]) => !e.local && !declaredNames.has(name)));
+    return { entries, uses: [...substitutions.uses] };
   }
 }
 
-/**
- * Copies an instance's definition for the instantiating module. The instance's own definitions keep calling the original, so `Op <- ...` in a configuration
- * replaces only one of the two.
- */
-function seenFromOutside(e: Entry): Entry {
-  return e.k === 'op' ? { ...e, op: { ...e.op, outside: true } } : e;
+/** The entry for a name such as `Op` or `I!J!Op`. */
+function entryAt(names: ReadonlyMap<string, Entry> | undefined, path: string): Entry | undefined {
+  const [first = '', ...rest] = path.split('!');
+  return names?.get(path) ?? rest.reduce((at, part) => (at?.k === 'instance' ? at.entries.get(part) : undefined), names?.get(first));
+}
+
+/** An instance's entry as the instantiating module sees it. @param isSubstituted returns undefined for a definition that is not copied at all */
+function seenFromOutside(e: Entry, statement: Statement, isSubstituted: (op: OpSym) => boolean | undefined): Entry {
+  if (e.k === 'instance')
+    return { ...e, entries: new Map([...e.entries].map(([name, inner]) => [name, seenFromOutside(inner, statement, isSubstituted)])) };
+  const how = e.k === 'op' ? isSubstituted(e.op) : undefined;
+  return e.k !== 'op' || how === undefined ? e : { ...e, op: copied(e.op, statement, how) };
 }
 
 /** Records the substitute of an instance's variable. In a context from `again`, the variable stands for itself. */

@@ -1,21 +1,30 @@
-/** Resolution of expressions: names to symbols, with the arity and level checks that SANY makes. */
+/** Resolution of expressions: names to symbols, with the arity checks that SANY makes. */
 import { nth } from '../common/cast.ts';
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { Bound, Expr, ExprOf, PathStep, Pattern, Unit } from '../syntax/ast.ts';
 import { resolveChain } from './chains.ts';
-import type { Arg, Binder, Callee, ExceptUpdate, OpSym, OwnAction, ParamSym, VarSym, X } from './ir.ts';
-import { levelOf } from './ir.ts';
+import {
+  type Arg,
+  type Binder,
+  type Callee,
+  type ExceptUpdate,
+  type OpSym,
+  type OwnAction,
+  type ParamSym,
+  passedOn,
+  type VarSym,
+  type X,
+} from './ir.ts';
 import {
   arityError,
   checkFields,
+  definitionIn,
   type Entry,
   isOperator,
-  LevelError,
   lambda,
   nothing,
   PRIMITIVES,
   paramSym,
-  passedOn,
   primitiveAsOperator,
   recursivePlaceholder,
   redefinition,
@@ -32,11 +41,11 @@ export interface ResolveContext {
   readonly instanceParams: readonly ParamSym[];
   /** In an instance that substitutes expressions for variables, the same scope with the module's own variables. */
   own(scope: Scope): { readonly scope: Scope; readonly variables: readonly VarSym[]; readonly values: readonly X[] } | undefined;
-  /** Expands `INSTANCE` in a LET or at the top of a module. */
-  instantiate(unit: Extract<Unit, { k: 'moduleDef' }>, scope: Scope, ctx: ResolveContext): Entry;
+  /** Defines an `INSTANCE` in a LET. */
+  instantiate(unit: Extract<Unit, { k: 'moduleDef' }>, scope: Scope): void;
 }
 
-/** Resolves an expression in a scope. @throws TlaError `parse` on unknown names, wrong arities and levels. */
+/** Resolves an expression in a scope. @throws TlaError `parse` on unknown names and wrong arities. */
 export function resolveExpr(e: Expr, scope: Scope, ctx: ResolveContext): X {
   return new Resolver(ctx).expr(e, scope);
 }
@@ -73,18 +82,7 @@ class Resolver {
       const what = `Operator ${unit.name} was declared RECURSIVE with ${before} arguments, but is defined with ${own.length}`;
       scope.refuse(new TlaError('parse', what, unit.nameLoc));
     }
-    const op: OpSym = {
-      k: 'op',
-      name: unit.name,
-      module: ctx.moduleName,
-      loc: unit.nameLoc,
-      params: [...ctx.instanceParams, ...own],
-      instanceParams: ctx.instanceParams.length,
-      body: undefined,
-      native: undefined,
-      recursive: false,
-      captures,
-    };
+    const op: OpSym = { ...definitionIn(ctx, unit.name, own, unit.nameLoc), captures };
     // A RECURSIVE declaration already handed out a symbol: it becomes the definition, with the real parameters.
     const target: OpSym = declared === undefined ? op : Object.assign(declared, { params: op.params, loc: op.loc });
     const inner = new Scope(scope);
@@ -298,7 +296,7 @@ class Resolver {
         if (!declared.has(unit.name)) scope.define(unit.name, { k: 'op', op, prefix: [], local: true }, unit.nameLoc);
         defs.push(op);
       } else if (unit.k === 'moduleDef') {
-        scope.define(unit.name, this.ctx.instantiate(unit, scope, this.ctx), unit.nameLoc);
+        this.ctx.instantiate(unit, scope);
       } else {
         throw new TlaError('parse', 'A LET may contain only definitions', unit.loc);
       }
@@ -311,10 +309,6 @@ class Resolver {
     if (arity === undefined) return this.name(e.name, e.args, s, e.loc);
     if (e.args.length !== arity) throw arityError(e.name, arity, e.args.length, e.loc);
     const args = e.args.map((a) => this.expr(a, s));
-    if (e.name === "'") {
-      const [a] = args;
-      if (a !== undefined && levelOf(a) >= 2) s.refuse(new LevelError('This expression is primed, but it already contains a prime', e.loc));
-    }
     const [action] = e.args;
     if (e.name === 'ENABLED' && action !== undefined)
       return { k: 'prim', op: e.name, args, own: this.own(action, undefined, s), loc: e.loc };
@@ -346,7 +340,7 @@ class Resolver {
       case 'sym':
         return this.symbol(entry.sym, name, args, s, loc);
       case 'op': {
-        const prefix = given.length > 0 ? given : entry.prefix.map((sym) => passedOn(sym, loc));
+        const prefix = prefixOf(entry, given, loc);
         const own = entry.op.params.slice(prefix.length);
         return { k: 'call', op: entry.op, args: [...prefix, ...this.args(name, own, args, s, loc)], loc };
       }
@@ -459,7 +453,7 @@ class Resolver {
     const at = this.selectorsOf(steps, s);
     const { entry, given } = this.walk(steps.slice(0, at), s);
     if (entry.k !== 'op' || steps.slice(at - 1).some((step) => step.args.length > 0)) return undefined;
-    const prefix = given.length > 0 ? given : entry.prefix.map((sym) => passedOn(sym, sym.loc));
+    const prefix = prefixOf(entry, given, nth(steps, 0).loc);
     const op = at === steps.length ? entry.op : selected(entry.op, steps.slice(at), nameOf(steps), undefined).op;
     return op.params.length === prefix.length ? undefined : withPrefix(op, prefix);
   }
@@ -481,6 +475,11 @@ class Resolver {
     if (entry === undefined) throw unknown(nth(steps, 0).name, nth(steps, 0).loc);
     return { entry, given };
   }
+}
+
+/** The arguments for the instances around a definition. A built-in operator takes none. */
+function prefixOf({ op, prefix }: Extract<Entry, { k: 'op' }>, given: readonly Arg[], loc: Loc): readonly Arg[] {
+  return given.length > 0 ? given.slice(0, op.instanceParams) : prefix.map((sym) => passedOn(sym, loc));
 }
 
 function nameOf(steps: readonly PathStep[]): string {

@@ -1,7 +1,8 @@
 /** The checker state that a specification can read and change: TLC's registers, statistics and random numbers. All generated code of a model shares one Run. */
 import { type Loc, TlaError } from '../common/errors.ts';
 import { Chance } from '../values/chance.ts';
-import { levelOf, type Named, type OpSym, type ParamSym, type X } from './ir.ts';
+import { definition, type Named, type OpSym, type ParamSym, type X } from './ir.ts';
+import { levelOf } from './levels.ts';
 
 /** The progress of a run. */
 export interface Statistics {
@@ -225,7 +226,6 @@ export function witnessed(predicates: readonly Named[]): readonly Named[] {
 function computed(name: string, first: X, loc: X['loc'], ...others: readonly X[]): X {
   const args = [first, ...others];
   const params = args.map((_, i): ParamSym => ({ k: 'param', name: `a${i + 1}`, arity: 0, loc }));
-  const own = { params, instanceParams: 0, body: undefined, recursive: false, captures: false } as const;
-  const op: OpSym = { k: 'op', name, module: '_Possible', loc, native: `_Possible!${name}`, ...own };
+  const op: OpSym = { ...definition(name, params, undefined, loc), module: '_Possible', native: `_Possible!${name}` };
   return { k: 'call', op, args, loc };
 }

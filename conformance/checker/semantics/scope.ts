@@ -2,7 +2,8 @@
 import { formatLoc, type Loc, type Source, TlaError } from '../common/errors.ts';
 import { NATIVE_MODULES, type NativeModule } from '../modules/index.ts';
 import type { Param } from '../syntax/ast.ts';
-import type { Arg, Callee, ConstSym, OpSym, ParamSym, VarSym, X } from './ir.ts';
+import { type Arg, type Callee, type ConstSym, definition, type OpSym, type ParamSym, passedOn, type VarSym, type X } from './ir.ts';
+import { isSameDefinition, written } from './origins.ts';
 
 /** Operators of the language itself, with their arities (`/\` and `\/` lists take any number). */
 export const PRIMITIVES: ReadonlyMap<string, number> = new Map([
@@ -37,26 +38,20 @@ export function paramSym(p: Param): ParamSym {
   return { k: 'param', name: p.name, arity: p.arity, loc: p.loc };
 }
 
+interface Within {
+  readonly moduleName: string;
+  readonly instanceParams: readonly ParamSym[];
+}
+
 /** Makes the placeholder for a `RECURSIVE Op(_)` declaration. */
-export function recursivePlaceholder(
-  p: Param,
-  ctx: { readonly moduleName: string; readonly instanceParams: readonly ParamSym[] },
-  captures: boolean,
-): OpSym {
+export function recursivePlaceholder(p: Param, ctx: Within, captures: boolean): OpSym {
   const own = Array.from({ length: p.arity }, (_, i): ParamSym => ({ k: 'param', name: `_${i + 1}`, arity: 0, loc: p.loc }));
-  const params = [...ctx.instanceParams, ...own];
-  return {
-    k: 'op',
-    name: p.name,
-    module: ctx.moduleName,
-    loc: p.loc,
-    params,
-    instanceParams: ctx.instanceParams.length,
-    body: undefined,
-    native: undefined,
-    recursive: true,
-    captures,
-  };
+  return { ...definitionIn(ctx, p.name, own, p.loc), recursive: true, captures };
+}
+
+/** A definition of the module that is being resolved. It has no body yet. */
+export function definitionIn({ moduleName, instanceParams }: Within, name: string, own: readonly ParamSym[], loc: Loc): OpSym {
+  return { ...definition(name, [...instanceParams, ...own], undefined, loc), module: moduleName, instanceParams: instanceParams.length };
 }
 
 /** How many arguments an operator takes. */
@@ -73,11 +68,11 @@ export function isOperator(op: Callee, arity: number): boolean {
 export function primitiveAsOperator(name: string, arity: number, loc: Loc): OpSym {
   const params = Array.from({ length: arity }, (_, i): ParamSym => ({ k: 'param', name: `p${i}`, arity: 0, loc }));
   const body: X = { k: 'prim', op: name, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc };
-  return { k: 'op', name, module: '', loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures: false };
+  return definition(name, params, body, loc);
 }
 
 export function lambda(module: string, params: readonly ParamSym[], body: X, loc: Loc): OpSym {
-  return { k: 'op', name: 'LAMBDA', module, loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures: true };
+  return { ...definition('LAMBDA', params, body, loc), module, captures: true };
 }
 
 export function unknown(name: string, loc: Loc): TlaError {
@@ -223,16 +218,16 @@ export class Scope {
   /** Whether a constant or variable is already declared, here or in an extended module. As in SANY, the first declaration counts. */
   declares(name: string, { k, arity = 0 }: { readonly k: 'const' | 'var'; readonly arity?: number }): boolean {
     const old = this.taken(name);
-    if (old?.k === 'subst' || old?.k === 'substOp') return this.names.has(name);
+    if (old !== undefined && isSubstitute(old)) return this.names.has(name);
     return old?.k === 'sym' && old.sym.k === k && (old.sym.k === 'var' || old.sym.arity === arity);
   }
 
-  /** Binds a name. Binding it to the same thing again is allowed, because a module can be extended along two paths. Any other redefinition is an error. */
+  /** Binds a new name. A nested module may declare a name of the module around it again. */
   define(name: string, entry: Entry, loc: Loc): void {
     if (PRIMITIVES.has(name) && entry.k === 'op')
       return this.refuse(new TlaError('parse', `${name} is built in and cannot be defined`, loc));
     const old = this.taken(name);
-    if (old !== undefined && !sameEntry(old, entry)) return this.refuse(redefinition(name, loc, old));
+    if (old !== undefined && !(isSubstitute(old) && isSubstitute(entry))) return this.refuse(redefinition(name, loc, old));
     this.names.set(name, entry);
   }
 
@@ -249,18 +244,29 @@ export class Scope {
   import(name: string, entry: Entry, loc: Loc, how: 'extends' | 'instance'): boolean {
     const old = isLent(entry) ? this.lookup(name) : this.taken(name);
     if (isLent(entry) && old !== undefined) return true;
-    if (old === undefined || sameEntry(old, entry)) this.names.set(name, entry);
-    else if (staysFor(old, entry, how)) return entry.k !== 'op';
-    else this.define(name, entry, loc);
+    if (old === undefined || !staysFor(old, entry, how)) this.define(name, entry, loc);
+    else if (old.k === 'op' && entry.k === 'op') return isSameDefinition(old.op, entry.op);
+    else if (old.k === 'instance' && entry.k === 'instance' && old.entries !== entry.entries) {
+      // Each definition of an instance is a name of its own, such as `I!Op`.
+      this.names.set(name, { ...old, entries: new Map([...entry.entries, ...old.entries]) });
+      return [...entry.entries].every(([inner, e]) => {
+        const first = old.entries.get(inner);
+        return first?.k !== 'op' || e.k !== 'op' || isSameDefinition(first.op, e.op);
+      });
+    }
     return true;
   }
 }
 
+const isSubstitute = (e: Entry): boolean => e.k === 'subst' || e.k === 'substOp';
 const isLent = (e: Entry): boolean => e.k === 'op' && e.lent === true;
 
 /** Whether an earlier entry takes the place of an imported one. */
 function staysFor(old: Entry, entry: Entry, how: 'extends' | 'instance'): boolean {
   if (old.k === 'op' && entry.k === 'op') return how === 'extends' || ownArity(old) === ownArity(entry);
+  if (old.k === 'instance' && entry.k === 'instance') return old.params.length === entry.params.length;
+  if (old.k === 'sym' && entry.k === 'sym') return old.sym === entry.sym;
+  if (isSubstitute(old)) return isSubstitute(entry);
   // The instance extends the same module as the outer scope, so its declarations refer to the outer ones.
   if (old.k === 'sym' && entry.k === 'subst') return entry.value.k === 'ref' && entry.value.sym === old.sym;
   return old.k === 'sym' && entry.k === 'substOp' && entry.op === old.sym;
@@ -270,22 +276,10 @@ function ownArity(e: Extract<Entry, { k: 'op' }>): number {
   return e.op.params.length - e.prefix.length;
 }
 
-function sameEntry(a: Entry, b: Entry): boolean {
-  if (a.k === 'op' && b.k === 'op')
-    return a.op === b.op || (a.op.loc.source === b.op.loc.source && a.op.loc.line === b.op.loc.line && a.op.loc.col === b.op.loc.col);
-  if (a.k === 'sym' && b.k === 'sym') return a.sym === b.sym;
-  return a.k === b.k && a.k !== 'op' && a.k !== 'sym';
-}
-
 function placeOf(e: Entry): Loc | undefined {
   if (e.k === 'op') return e.op.native === undefined ? e.op.loc : undefined;
   if (e.k === 'sym') return e.sym.loc;
   return undefined;
-}
-
-/** Makes an argument that passes a parameter on. */
-export function passedOn(sym: ParamSym, loc: Loc): Arg {
-  return sym.arity > 0 ? { k: 'opArg', op: sym, loc } : { k: 'ref', sym, loc };
 }
 
 /** Fills in the instance's arguments for an operator of a parameterized instance, so that the operator can be passed as an argument. */
@@ -293,7 +287,7 @@ export function withPrefix(op: OpSym, prefix: readonly Arg[]): OpSym {
   if (prefix.length === 0) return op;
   const params = op.params.slice(prefix.length).map((p): ParamSym => ({ ...p }));
   const body: X = { k: 'call', op, args: [...prefix, ...params.map((sym) => passedOn(sym, sym.loc))], loc: op.loc };
-  return { ...op, params, instanceParams: 0, captures: true, recursive: false, body };
+  return lambda(op.module, params, body, op.loc);
 }
 
 /** The operators of a standard module. Each has one symbol, however often the module is extended. @param known the cache of earlier results */
@@ -309,8 +303,8 @@ export function nativeEntries(name: string, module: NativeModule, known: Map<str
   const loc: Loc = { source, line: 1, col: 1, endLine: 1, endCol: 1 };
   for (const o of module.operators) {
     const params = o.params.map((arity, i): ParamSym => ({ k: 'param', name: `a${i + 1}`, arity, loc }));
-    const own = { params, instanceParams: 0, body: undefined, native: `${name}!${o.name}`, recursive: false, captures: false };
-    entries.set(o.name, { k: 'op', op: { k: 'op', name: o.name, module: name, loc, ...own }, prefix: [], local: false });
+    const op = { ...definition(o.name, params, undefined, loc), module: name, native: `${name}!${o.name}` };
+    entries.set(o.name, { k: 'op', op: written(op, undefined), prefix: [], local: false });
   }
   known.set(name, entries);
   return entries;

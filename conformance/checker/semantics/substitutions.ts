@@ -1,25 +1,15 @@
-/** Substitutions for declared names: after WITH or implicit in an INSTANCE, and with `<-` in a configuration. */
+/** The substitutions of an INSTANCE, whether they follow WITH or are implicit. */
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { Expr, InstanceOf } from '../syntax/ast.ts';
-import type { Callee, ConstSym, OpSym, ParamSym, VarSym } from './ir.ts';
+import { type Callee, type ConstSym, freeIn, type ParamSym, passedOn, type VarSym, withDefinitions, type X } from './ir.ts';
 import { type ResolveContext, resolveExpr, resolveOperator } from './resolve.ts';
-import {
-  arityOf,
-  type Entry,
-  isOperator,
-  lambda,
-  nothing,
-  PRIMITIVES,
-  paramSym,
-  passedOn,
-  primitiveAsOperator,
-  Scope,
-  withPrefix,
-} from './scope.ts';
+import { arityOf, type Entry, isOperator, lambda, nothing, PRIMITIVES, paramSym, primitiveAsOperator, Scope, withPrefix } from './scope.ts';
 
 export class Substitutions {
   /** The declared names of the instantiated module that were read so far, with what replaces them. */
   readonly declared: Map<ConstSym | VarSym, Entry> = new Map();
+  /** The parameters and bound variables that the substitutes mention. */
+  readonly uses: Set<ParamSym> = new Set();
   private readonly instance: InstanceOf;
   private readonly scope: Scope;
   private readonly given: Map<string, { readonly entry: Entry; readonly loc: Loc }> = new Map();
@@ -35,9 +25,25 @@ export class Substitutions {
 
   /** The expression or operator that replaces a declared name. */
   of(sym: ConstSym | VarSym): Entry {
-    const entry = this.checked(sym) ?? placeholder(sym, this.instance.loc);
+    const entry = this.portable(this.checked(sym) ?? placeholder(sym, this.instance.loc));
     this.declared.set(sym, entry);
     return entry;
+  }
+
+  /** Lets a substitute take the LET definitions that it uses along, because the instance's definitions are outside that LET. */
+  private portable(entry: Entry): Entry {
+    const { loc } = this.instance;
+    const whole = (x: X, bound: readonly ParamSym[]): X => {
+      const body = withDefinitions(x);
+      for (const sym of freeIn(body)) if (sym.k === 'param' && !bound.includes(sym)) this.uses.add(sym);
+      return body;
+    };
+    if (entry.k === 'subst') return { ...entry, value: whole(entry.value, []) };
+    if (entry.k !== 'substOp') return entry;
+    const params = Array.from({ length: arityOf(entry.op) }, (_, i) => paramSym({ name: `_${i + 1}`, arity: 0, loc }));
+    const call: X = { k: 'call', op: entry.op, args: params.map((sym) => passedOn(sym, loc)), loc };
+    const body = whole(call, params);
+    return body === call ? entry : { ...entry, op: lambda('', params, body, loc) };
   }
 
   /** Refuses substitutions for names that the module does not declare. @returns the declared names */
@@ -74,28 +80,7 @@ export class Substitutions {
   }
 }
 
-/** Checks that `Name <- By` in a configuration keeps the number and the kinds of the arguments. @throws TlaError `config` */
-export function checkSignature({ name, loc }: { readonly name: string; readonly loc: Loc }, sym: ConstSym | OpSym, by: OpSym): void {
-  const arities = sym.k === 'op' ? sym.params.slice(sym.instanceParams).map((p) => p.arity) : Array.from({ length: sym.arity }, () => 0);
-  const { length } = by.params;
-  if (arities.length !== length)
-    throw new TlaError(
-      'config',
-      `${name} has ${argumentCount(arities.length)}, but ${by.name}, which is to replace it, has ${argumentCount(length)}`,
-      loc,
-    );
-  const kind = (arity = 0): string => (arity === 0 ? 'a value' : `an operator with ${argumentCount(arity)}`);
-  for (const [i, { arity }] of by.params.entries()) {
-    if (arity === arities[i]) continue;
-    throw new TlaError(
-      'config',
-      `Argument ${i + 1} of ${name} is ${kind(arities[i])}, but its replacement ${by.name} takes ${kind(arity)}`,
-      loc,
-    );
-  }
-}
-
-function argumentCount(n: number): string {
+export function argumentCount(n: number): string {
   return n === 1 ? '1 argument' : `${n === 0 ? 'no' : n} arguments`;
 }
 

@@ -1,5 +1,6 @@
 /** Gives the conjuncts of a PROPERTY the names that TLC prints in its verdict. */
-import { levelOf, type X } from '../semantics/ir.ts';
+import type { X } from '../semantics/ir.ts';
+import { levelOf } from '../semantics/levels.ts';
 import { impliedBy, type Model } from '../semantics/model.ts';
 import { placeOf } from './places.ts';
 import { RuleViolation } from './rules.ts';
@@ -20,8 +21,8 @@ export function withTlcNames(read: Model, properties: readonly string[]): Model 
   const names: Names = { impliedInits: [], invariants: [], impliedActions: [], liveness: [] };
   for (const name of properties) {
     const op = model.module.lookup(name);
-    const body = op?.k === 'op' ? (model.replaced.get(op) ?? op).body : undefined;
-    if (body !== undefined) classify(name, name, body, model, names);
+    const body = op?.k === 'op' ? op.body : undefined;
+    if (body !== undefined) classify(name, name, body, names);
   }
   const renamed = <T extends { readonly name: string }>(parts: readonly T[], given: readonly string[]): readonly T[] => {
     const first = parts.length - given.length;
@@ -45,7 +46,7 @@ export function withTlcNames(read: Model, properties: readonly string[]): Model 
 function withUnopened(model: Model, properties: readonly string[]): Model {
   const asked = properties.flatMap((name) => {
     const op = model.module.lookup(name);
-    return op?.k === 'op' ? [{ name, x: { k: 'call', op: model.replaced.get(op) ?? op, args: [], loc: op.loc } as const }] : [];
+    return op?.k === 'op' ? [{ name, x: { k: 'call', op, args: [], loc: op.loc } as const }] : [];
   });
   const isOpen = asked.map(({ x }) => !isUnopened(x, false));
   if (asked.length < properties.length || !isOpen.includes(false)) return model;
@@ -69,15 +70,12 @@ function isUnopened(x: X, isWithin: boolean): boolean {
 }
 
 /** Adds the names of the conjuncts of `x` to `into`. @param property the name in the configuration */
-function classify(name: string, property: string, x: X, model: Model, into: Names): void {
-  if (x.k === 'let') return classify(name, property, x.body, model, into);
-  if (x.k === 'call' && x.op.k === 'op' && x.args.length === 0 && levelOf(x) > 1) {
-    const op = model.replaced.get(x.op) ?? x.op;
-    if (op.body !== undefined) return classify(x.op.name, property, op.body, model, into);
-  }
+function classify(name: string, property: string, x: X, into: Names): void {
+  if (x.k === 'let') return classify(name, property, x.body, into);
+  if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && x.args.length === 0 && levelOf(x) > 1)
+    return classify(nameOf(x) ?? name, property, x.op.body, into);
   // A conjunct without a name is named after its location.
-  if (x.k === 'prim' && x.op === '/\\')
-    return x.args.forEach((part) => classify(nameOf(part) ?? placeOf(part.loc), property, part, model, into));
+  if (x.k === 'prim' && x.op === '/\\') return x.args.forEach((part) => classify(nameOf(part) ?? placeOf(part.loc), property, part, into));
   const box = x.k === 'prim' && x.op === '[]' ? x.args[0] : undefined;
   if (box?.k === 'boxAction') return void into.impliedActions.push(name);
   if (box !== undefined && levelOf(box) <= 1) return void into.invariants.push(nameOf(box) ?? name);
@@ -92,5 +90,5 @@ function classify(name: string, property: string, x: X, model: Model, into: Name
 }
 
 function nameOf(x: X): string | undefined {
-  return x.k === 'call' && x.args.length === 0 ? x.op.name : undefined;
+  return x.k === 'call' && x.args.length === 0 ? (x.replaces ?? x.op).name : x.replaces?.name;
 }

@@ -3,7 +3,8 @@ import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
 import { Analysis } from '../compile/analysis/analysis.ts';
 import { judged } from '../explore/check.ts';
 import { evaluated } from '../explore/stepper.ts';
-import { levelOf, type OpSym, type X } from '../semantics/ir.ts';
+import type { OpSym, X } from '../semantics/ir.ts';
+import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { CfgName, Config } from '../syntax/ast.ts';
 
@@ -88,7 +89,7 @@ function checkReplacements(model: Model, { replacements }: Config): void {
   for (const { name, by, loc } of inRoot) {
     const body = bodyNamed(model, by);
     const [key] = body?.k === 'call' && body.op.k === 'op' && body.op.native === 'TLC!TLCGet' ? body.args : [];
-    if (model.module.lookup(name)?.k === 'const' && key?.k === 'str' && SEARCH_KEYS.has(key.value))
+    if (model.module.constants.some((c) => c.name === name) && key?.k === 'str' && SEARCH_KEYS.has(key.value))
       throw new RuleViolation('notConstant', `The configuration replaces the constant ${name} by ${by}, which is not constant`, loc);
   }
 }
@@ -97,9 +98,9 @@ function checkReplacements(model: Model, { replacements }: Config): void {
 function valueNamed(model: Model, name: string): string | undefined {
   const sym = model.module.lookup(name);
   if (sym?.k === 'const') return constantText(model, { k: 'ref', sym, loc: sym.loc });
-  const op = sym?.k === 'op' ? (model.replaced.get(sym) ?? sym) : undefined;
+  const op = sym?.k === 'op' ? sym : undefined;
   const isLiteral = op?.body?.k === 'num' || op?.body?.k === 'str';
-  if (op === undefined || op.params.length > 0 || (isLiteral && !model.values.has(op))) return undefined;
+  if (op === undefined || op.params.length > 0 || isLiteral) return undefined;
   return constantText(model, { k: 'call', op, args: [], loc: op.loc });
 }
 
@@ -129,8 +130,7 @@ function checkBehaviour(model: Model, { specification, init, next }: Config): bo
   rejectConstant(model, next, 'next-state relation');
   rejectConstant(model, specification, 'specification', 'hasValue');
   if (specification === undefined) return init !== undefined;
-  const op = model.module.lookup(specification.name);
-  const body = op?.k === 'op' ? (model.replaced.get(op) ?? op).body : undefined;
+  const body = bodyNamed(model, specification.name);
   return body !== undefined && checkConjuncts(model, body, 'specification');
 }
 
@@ -145,7 +145,7 @@ function checkConjuncts(model: Model, x: X, role: 'specification' | 'property'):
   if (value === 'TRUE') return false;
   if (value !== undefined)
     throw new RuleViolation(value === 'FALSE' ? 'isFalse' : 'isNoSpecification', `A conjunct of the ${role} is always ${value}`, x.loc);
-  const op = x.k === 'call' && x.op.k === 'op' && !x.op.recursive ? (model.replaced.get(x.op) ?? x.op) : undefined;
+  const op = x.k === 'call' && x.op.k === 'op' && !x.op.recursive ? x.op : undefined;
   return levelOf(x) <= 1 || (op?.body !== undefined && checkConjuncts(model, op.body, role));
 }
 
@@ -165,8 +165,8 @@ function withoutConstantInvariants(model: Model, config: Config, warn: Warn, onP
 }
 
 /** The v in [][Next]_v should be a tuple of all variables. */
-function checkSubscript({ module, replaced }: Model, subscript: X, warn: Warn): void {
-  if (isCircular(subscript, replaced, []))
+function checkSubscript({ module }: Model, subscript: X, warn: Warn): void {
+  if (isCircular(subscript, []))
     throw new RuleViolation('stackOverflow', 'The configuration makes the v in [][Next]_v refer to itself', subscript.loc);
   const found = new Set<string>();
   if (!collectVariables(subscript, found))
@@ -175,10 +175,10 @@ function checkSubscript({ module, replaced }: Model, subscript: X, warn: Warn): 
     if (!found.has(name)) warn('subscript', `The variable ${name} is missing from the v in [][Next]_v`);
 }
 
-function isCircular(x: X, replaced: Model['replaced'], callers: readonly OpSym[]): boolean {
-  if (x.k === 'tuple') return x.items.some((item) => isCircular(item, replaced, callers));
-  const op = x.k === 'call' && x.op.k === 'op' ? (replaced.get(x.op) ?? x.op) : undefined;
-  return op?.body !== undefined && (callers.includes(op) || isCircular(op.body, replaced, [...callers, op]));
+function isCircular(x: X, callers: readonly OpSym[]): boolean {
+  if (x.k === 'tuple') return x.items.some((item) => isCircular(item, callers));
+  const op = x.k === 'call' && x.op.k === 'op' ? x.op : undefined;
+  return op?.body !== undefined && (callers.includes(op) || isCircular(op.body, [...callers, op]));
 }
 
 /** Collects the variables of nested tuples. @returns false if they contain a parameter, a number or a string */

@@ -3,7 +3,7 @@ import { orUndefined } from '../common/errors.ts';
 import { assignments, shortText, textWriter } from '../compile/natives/intervals.ts';
 import { createGen } from '../compile/program/evaluate.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
-import { levelOf } from '../semantics/ir.ts';
+import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import { K_LAZY } from '../values/heap.ts';
 

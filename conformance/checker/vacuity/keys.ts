@@ -1,8 +1,7 @@
 /** Gives expressions keys. Two expressions with the same key have the same value, but two with the same value may have different keys. */
 import type { Gen } from '../compile/generator/gen.ts';
-import { bindingOf, type Scope } from '../compile/program/temporal-scope.ts';
+import { bindingOf, entered, type Scope } from '../compile/program/temporal-scope.ts';
 import { type Arg, boundBy, type Callee, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
-import { entered } from './scopes.ts';
 
 /** The variables of the enclosing quantifiers, outermost first. */
 type Bound = readonly Callee[];
@@ -28,7 +27,7 @@ export class Keys {
   /** The order and nesting of a subscript's tuples do not matter. */
   private ofSubscript(x: X, scope: Scope): string[] {
     if (x.k === 'tuple') return x.items.flatMap((item) => this.ofSubscript(item, scope));
-    const inner = entered(this.g.analysis, x, scope);
+    const inner = entered(x, scope);
     return inner === undefined ? [this.of(x, scope)] : this.ofSubscript(inner.x, inner.scope);
   }
 
@@ -63,8 +62,8 @@ export class Keys {
   }
 
   private call(x: XOf<'call'>, scope: Scope, bound: Bound): string {
-    const op = this.g.analysis.target(x.op);
-    const inner = entered(this.g.analysis, x, scope);
+    const { op } = x;
+    const inner = entered(x, scope);
     if (inner !== undefined && (inner.x.k === 'call' || inner.x.k === 'ref')) return this.text(inner.x, inner.scope, bound);
     if (op.k !== 'op' || op.captures) return this.node(x, scope, bound);
     return `call ${this.number(op)} ${x.args.map((arg) => this.argument(arg, scope, bound)).join()}`;

@@ -5,11 +5,11 @@
 import { nth } from '../common/cast.ts';
 import type { Gen } from '../compile/generator/gen.ts';
 import { always, both, either, eventually, type Formula, TemporalCompiler } from '../compile/program/temporal.ts';
-import { bindingOf, constantIn, type Scope } from '../compile/program/temporal-scope.ts';
+import { bindingOf, constantIn, entered, type Scope } from '../compile/program/temporal-scope.ts';
 import type { X, XOf } from '../semantics/ir.ts';
 import { FALSE, TRUE } from '../values/heap.ts';
 import { Keys } from './keys.ts';
-import { entered, someArgument } from './scopes.ts';
+import { someArgument } from './scopes.ts';
 
 /** After this many connectives and definitions, the remaining parts become atoms. */
 const MAX_PARTS = 2000;
@@ -43,7 +43,7 @@ export class Logic {
       if (x.k === 'prim' && x.op === '/\\') return x.args.every((y) => this.everyNegatedConjunct(y, scope, test));
       if (x.k === 'boxAction') return this.everyNegatedConjunct(x.action, scope, test);
       if (x.k === 'quant' && x.q === 'A') return this.hasEmptyBound(x, scope) || this.everyNegatedConjunct(x.body, scope, test);
-      const inner = entered(this.g.analysis, x, scope);
+      const inner = entered(x, scope);
       if (inner !== undefined) return this.everyNegatedConjunct(inner.x, inner.scope, test);
     }
     return test(this.predicate(x, scope, true));
@@ -99,7 +99,7 @@ export class Logic {
     if (x.k === 'if') return this.choice(x.cond, scope, this.predicate(x.then, scope, negated), this.predicate(x.else, scope, negated));
     if (this.isReflexive(x, scope)) return constant(!negated);
     if (x.k === 'prim') return this.primitive(x, scope, negated);
-    const inner = entered(this.g.analysis, x, scope);
+    const inner = entered(x, scope);
     return inner && this.predicate(inner.x, inner.scope, negated);
   }
 
@@ -136,7 +136,7 @@ export class Logic {
 
   private isReflexive(x: X, scope: Scope): boolean {
     if (x.k !== 'prim' && x.k !== 'call') return false;
-    const op = x.k === 'prim' ? undefined : this.g.analysis.target(x.op);
+    const op = x.k === 'prim' ? undefined : x.op;
     const name = x.k === 'prim' ? x.op : op?.k === 'op' ? op.native : undefined;
     const [a, b] = x.args;
     if (!REFLEXIVE.has(name ?? '') || a === undefined || b === undefined || a.k === 'opArg' || b.k === 'opArg') return false;

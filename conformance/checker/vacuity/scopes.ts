@@ -19,21 +19,3 @@ export function someArgument(analysis: Analysis, x: X, scope: Scope, test: (x: X
     return someArgument(analysis, arg.k === 'opArg' ? { k: 'call', op: arg.op, args: [], loc: arg.loc } : arg, within, test);
   });
 }
-
-/** The body of a LET or of a called definition, or the argument of a parameter, with its scope. It is undefined for other expressions. */
-export function entered(analysis: Analysis, x: X, scope: Scope): { readonly x: X; readonly scope: Scope } | undefined {
-  if (x.k === 'let') return { x: x.body, scope: { k: 'let', x, outer: scope } };
-  if (x.k === 'ref') {
-    const found = x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
-    return found?.k === 'argument' && found.arg.k !== 'opArg' ? { x: found.arg, scope: found.within } : undefined;
-  }
-  if (x.k !== 'call') return undefined;
-  const op = analysis.target(x.op);
-  const body = analysis.inlined(x.op);
-  if (op.k !== 'op' || body === undefined) return undefined;
-  const inner = op.params.reduce<Scope>((outer, sym, i) => {
-    const arg = x.args[i];
-    return arg === undefined ? outer : { k: 'argument', sym, arg, within: scope, outer };
-  }, scope);
-  return { x: body, scope: inner };
-}

@@ -1,7 +1,8 @@
 /** Tells which parts of the properties a search has tested, so that the models of a folder can complement each other. */
 import { formatLoc } from '../common/errors.ts';
 import { analysisOf } from '../compile/analysis/analysis.ts';
-import { type Callee, calledBy, levelOfOperator, type X } from '../semantics/ir.ts';
+import type { X } from '../semantics/ir.ts';
+import { levelOfOperator } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Watch } from './watch.ts';
 import type { Subformula, Witness } from './witnesses.ts';
@@ -12,22 +13,24 @@ import type { Subformula, Witness } from './witnesses.ts';
  */
 export function partIdIn(model: Model): (witness: Witness) => string {
   const analysis = analysisOf(model);
-  const isOverridden = (op: Callee): boolean =>
-    op.k === 'op' && levelOfOperator(op) > 0 && (analysis.target(op) !== op || model.values.has(op));
-  const overrideText = (op: Callee): string => {
-    const target = analysis.target(op);
-    const value = model.values.get(target);
-    return `${op.name} <- ${value === undefined ? formatLoc(target.loc) : model.heap.toText(value)}`;
-  };
+  /** The overrides of formulas about the variables that a node uses. */
+  const overridesAt = (x: X): readonly string[] =>
+    [x, ...(x.k === 'call' ? x.args.filter((a) => a.k === 'opArg') : [])].flatMap((use) => {
+      const { replaces } = use;
+      if (replaces?.k !== 'op' || levelOfOperator(replaces) === 0) return [];
+      const value = use.k === 'ref' && use.sym.k === 'const' ? model.values.get(use.sym) : undefined;
+      const { loc } = use.k === 'call' || use.k === 'opArg' ? use.op : use;
+      return `${replaces.name} <- ${value === undefined ? formatLoc(loc) : model.heap.toText(value)}`;
+    });
   const known = new WeakMap<X, boolean>();
   const overridesIn = (x: X): readonly string[] => {
-    if (!analysis.deep(x, known, (y) => calledBy(y).some(isOverridden))) return [];
-    const called: Callee[] = [];
+    if (!analysis.deep(x, known, (y) => overridesAt(y).length > 0)) return [];
+    const found = new Set<string>();
     analysis.deep(x, new WeakMap(), (y) => {
-      called.push(...calledBy(y));
+      for (const text of overridesAt(y)) found.add(text);
       return false;
     });
-    return [...new Set(called.filter(isOverridden).map(overrideText))];
+    return [...found];
   };
   return ({ property, kind, time, calls, part, absent }) =>
     [property, kind, time, ...[...calls, part].map(({ loc }) => formatLoc(loc)), ...overridesIn(absent)].join(' ');

@@ -6,10 +6,12 @@
 import { decisiveVariables } from '../compile/actions/possible.ts';
 import type { Analysis } from '../compile/analysis/analysis.ts';
 import type { Scope } from '../compile/program/temporal-scope.ts';
+import { entered, levelIn } from '../compile/program/temporal-scope.ts';
 import { isStandardText } from '../modules/index.ts';
-import { levelOf, type Named, type OpSym, type X, type XOf } from '../semantics/ir.ts';
+import type { Named, OpSym, X, XOf } from '../semantics/ir.ts';
+import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
-import { entered, meaningOf, someArgument } from './scopes.ts';
+import { meaningOf, someArgument } from './scopes.ts';
 
 /** Where a formula is evaluated. */
 export type Time = 'initial' | 'state' | 'step';
@@ -82,7 +84,7 @@ interface Place extends Pick<Witness, 'property' | 'time' | 'subscript' | 'isTem
 
 /** The witnesses of all properties. The order is the same in every thread. */
 export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
-  const finder = new Finder(model, analysis);
+  const finder = new Finder(analysis);
   for (const invariant of model.invariants) finder.property(invariant, 'state', false);
   for (const predicate of model.impliedInits) finder.property(predicate, 'initial', false);
   for (const { name, action, sub } of model.impliedActions) finder.property({ name, x: action }, 'step', false, sub);
@@ -98,13 +100,11 @@ class Finder implements Witnesses {
   readonly all: Witness[] = [];
   readonly formulas: Subformula[] = [];
   readonly truncated: Set<string> = new Set();
-  private readonly model: Model;
   private readonly analysis: Analysis;
   private visits = 0;
   private first = 0;
 
-  constructor(model: Model, analysis: Analysis) {
-    this.model = model;
+  constructor(analysis: Analysis) {
     this.analysis = analysis;
   }
 
@@ -190,7 +190,8 @@ class Finder implements Witnesses {
 
   /** Enters a LET, the argument of a parameter, or the definition that is called. */
   private enter(x: X, at: Place): void {
-    const inner = entered(this.analysis, x, at.scope);
+    // A witness cannot bind the parameters of an operator that was passed as an argument.
+    const inner = x.k === 'call' && x.op.k === 'param' ? undefined : entered(x, at.scope);
     if (inner === undefined || isStandardText(inner.x.loc.source.text)) return;
     const calls = x.k === 'call' && x.op.name !== 'LAMBDA' ? [...at.calls, x] : at.calls;
     this.visit(inner.x, { ...at, scope: inner.scope, calls, frames: [...at.frames, { wrap: (part) => this.bound(part, x) }] });
@@ -200,7 +201,7 @@ class Finder implements Witnesses {
   private bound(part: X, around: X): X {
     const free = this.analysis.free(part);
     if (around.k === 'let') return around.defs.some((d) => free.includes(d)) ? { ...around, body: part } : part;
-    const op = around.k === 'call' ? this.analysis.target(around.op) : undefined;
+    const op = around.k === 'call' ? around.op : undefined;
     if (around.k !== 'call' || op?.k !== 'op' || !op.params.some((p) => free.includes(p))) return part;
     // The copy is a local definition, because a part that was passed as an argument uses the caller's names.
     const copy: OpSym = { ...op, name: 'WITNESS', module: '', body: part, captures: true };
@@ -216,7 +217,7 @@ class Finder implements Witnesses {
 
   /** `[]<><<A>>_v` restates `WF_v(A)` if A has no guard and always changes v. */
   private angleAction(x: XOf<'angleAction'>, at: Place): void {
-    if (!at.isTemporal || at.isNegated || decisiveVariables(this.model, this.analysis, x.action)?.length !== 0) return;
+    if (!at.isTemporal || at.isNegated || decisiveVariables(this.analysis, x.action)?.length !== 0) return;
     const frames = at.frames.filter(({ guard }) => guard === undefined);
     this.add('disabled', x, prim('ENABLED', x), { ...at, frames, outer: [], implied: [] });
   }
@@ -242,7 +243,7 @@ class Finder implements Witnesses {
   }
 
   private isTemporal(x: X, { scope, time }: Place): boolean {
-    return time !== 'step' && someArgument(this.analysis, x, scope, (y) => levelOf(y) > 1);
+    return time !== 'step' && levelIn(x, scope) > 1;
   }
 
   private guarded(at: Place, condition: X): Place {

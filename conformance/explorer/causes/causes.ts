@@ -106,7 +106,8 @@ export class Causes {
 
   /** The search names a step after the replacement of its action, which the reference does not call. */
   private originalOf(name: string): string {
-    return [...this.model.replaced].find(([sym, by]) => sym.k === 'op' && by.name === name)?.[0].name ?? name;
+    const { replacements, constants } = this.model.module;
+    return replacements?.find((line) => line.by === name && !constants.some((c) => c.name === line.name))?.name ?? name;
   }
 
   /** Undefined if any step cannot be evaluated, because a chain with a gap would blame the wrong step. */

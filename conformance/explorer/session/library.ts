@@ -108,7 +108,7 @@ function openSpecification(subject: SpecSubject): Session {
   const machine = new SpecMachine(compileProgram(model, plainLayout(model.module)));
   const about = aboutOf(subject, machine, model.module.name, purposeOf(files.config.text));
   const text = async (path: string): Promise<string> => sourceOf(texts, path).text;
-  const reference = withoutBug(model.module, config) ?? lastCommitOf(subject);
+  const reference = withoutBug(model.module.written ?? model.module, config) ?? lastCommitOf(subject);
   return new OpenSession({ about, machine, files: { config, read }, picture: undefined, text, reference });
 }
 

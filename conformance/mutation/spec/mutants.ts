@@ -1,10 +1,10 @@
 /** The mutants of a specification: their names and places, and the model that each of them gives. */
 import {
   algorithmPlaces,
+  type ConstSym,
   type Loc,
   levelOfOperator,
   type Model,
-  type OpSym,
   type Source,
   writtenText,
   type X,
@@ -46,7 +46,7 @@ export class Mutants {
   /** @param files the user's modules */
   constructor(model: Model, files: readonly Source[]) {
     this.model = model;
-    this.definitionOf = definitionsOf(model, new Set(files.map(({ path }) => path)));
+    this.definitionOf = definitionsOf(new Set(files.map(({ path }) => path)));
     const algorithms = new Map(files.map((source) => [source.path, algorithmPlaces(source)]));
     const sites = distinct(sitesOf(model, this.definitionOf)).filter(({ x }) => algorithms.has(x.loc.source.path));
     const seen = new Map<string, number>();
@@ -221,9 +221,8 @@ function replacementOf(x: X, site: Site, model: Model, starts: (variable: number
 }
 
 /** An expression for a value of the heap. It adds the value to `values`. */
-function constantOf(value: number, loc: Loc, values: Map<unknown, number>): X {
-  const builtIn = { params: [], instanceParams: 0, body: undefined, native: undefined, recursive: false, captures: false };
-  const op: OpSym = { k: 'op', name: 'value', module: '', loc, ...builtIn };
-  values.set(op, value);
-  return { k: 'call', op, args: [], loc };
+function constantOf(value: number, loc: Loc, values: Map<ConstSym, number>): X {
+  const sym: ConstSym = { k: 'const', name: 'value', arity: 0, loc };
+  values.set(sym, value);
+  return { k: 'ref', sym, loc };
 }

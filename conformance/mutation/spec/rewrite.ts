@@ -1,5 +1,5 @@
 /** Edits the resolved form of a specification. Definitions that lead to an edit are copied, so the original stays as it was. */
-import { type Arg, type Binder, type Callee, calledBy, forEachChild, type OpSym, type X } from '../../checker/index.ts';
+import { type Callee, calledBy, forEachChild, mapParts, type OpSym, type X } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 
 /** Returns the replacement of an expression, or undefined to keep it. */
@@ -76,75 +76,5 @@ export class Rewriter {
       callee: <T extends Callee>(op: T) => noted<T | OpSym>(op, this.definition(op)),
     });
     return isChanged ? copy : x;
-  }
-}
-
-type OwnAction = NonNullable<Extract<X, { readonly k: 'fairness' }>['own']>;
-
-interface Mapping {
-  part(x: X): X;
-  callee<T extends Callee>(op: T): T | OpSym;
-}
-
-/** Copies an expression, and maps its direct parts and the definitions that it names. */
-function mapParts(x: X, { part, callee }: Mapping): X {
-  const bound = (b: Binder): Binder => ({ ...b, set: part(b.set) });
-  const argument = (a: Arg): Arg => (a.k === 'opArg' ? { ...a, op: callee(a.op) } : part(a));
-  const own = (o: OwnAction): OwnAction => ({ ...o, action: part(o.action), values: o.values.map(part) });
-  switch (x.k) {
-    case 'num':
-    case 'str':
-    case 'bool':
-    case 'ref':
-      return x;
-    case 'call':
-      return { ...x, op: callee(x.op), args: x.args.map(argument) };
-    case 'prim':
-      return { ...x, args: x.args.map(part), own: x.own && own(x.own) };
-    case 'fcnApply':
-      return { ...x, fn: part(x.fn), arg: part(x.arg) };
-    case 'dot':
-      return { ...x, rec: part(x.rec) };
-    case 'tuple':
-    case 'times':
-    case 'setEnum':
-      return { ...x, items: x.items.map(part) };
-    case 'setFilter':
-      return { ...x, bound: bound(x.bound), body: part(x.body) };
-    case 'setMap':
-    case 'quant':
-      return { ...x, bounds: x.bounds.map(bound), body: part(x.body) };
-    case 'fcn':
-      return { ...x, bounds: x.bounds.map(bound), body: part(x.body), self: x.self && callee(x.self) };
-    case 'fcnSet':
-      return { ...x, from: part(x.from), to: part(x.to) };
-    case 'record':
-    case 'recordSet':
-      return { ...x, fields: x.fields.map((field) => ({ ...field, value: part(field.value) })) };
-    case 'except':
-      return {
-        ...x,
-        fn: part(x.fn),
-        updates: x.updates.map((update) => ({
-          ...update,
-          path: update.path.map((step) => (step.k === 'index' ? { ...step, arg: part(step.arg) } : step)),
-          value: part(update.value),
-        })),
-      };
-    case 'unboundedQuant':
-      return { ...x, body: part(x.body) };
-    case 'choose':
-      return { ...x, set: x.set && part(x.set), body: part(x.body) };
-    case 'if':
-      return { ...x, cond: part(x.cond), then: part(x.then), else: part(x.else) };
-    case 'case':
-      return { ...x, arms: x.arms.map((arm) => ({ guard: part(arm.guard), value: part(arm.value) })), other: x.other && part(x.other) };
-    case 'let':
-      return { ...x, defs: x.defs.map(callee), body: part(x.body) };
-    case 'boxAction':
-    case 'angleAction':
-      return { ...x, action: part(x.action), sub: part(x.sub) };
-    case 'fairness':
-      return { ...x, action: part(x.action), sub: part(x.sub), own: x.own && own(x.own) };
   }
 }

@@ -48,14 +48,10 @@ const COMPARISON = /^Naturals!([<>]=?)$/;
 /** The resolver gives these names to definitions that the user did not write. */
 const UNNAMED: ReadonlySet<string> = new Set(['LAMBDA', 'WITH']);
 
-/** Follows calls into the user's definitions. Built-in definitions and those that the configuration gives a value are left alone. */
-export function definitionsOf(model: Model, files: ReadonlySet<string>): DefinitionOf {
-  const analysis = new Analysis(model);
+/** Follows calls into the user's definitions. Built-in definitions are left alone. */
+export function definitionsOf(files: ReadonlySet<string>): DefinitionOf {
   const hasBody = (op: OpSym): op is OpSym & { readonly body: X } => op.body !== undefined && op.native === undefined;
-  return (callee) => {
-    const op = analysis.target(callee);
-    return op.k === 'op' && hasBody(op) && !model.values.has(op) && files.has(op.loc.source.path) ? op : undefined;
-  };
+  return (op) => (op.k === 'op' && hasBody(op) && files.has(op.loc.source.path) ? op : undefined);
 }
 
 /** Returns the sites of a model. A definition that is instantiated twice gives its sites twice. */

@@ -80,8 +80,7 @@ export class Witnesses {
     if (next === undefined) return undefined;
     const { loc } = next.x;
     const extra = names.map((name, i): Variable => ({ k: 'var', name, index: module.variables.length + i, loc }));
-    const isAction = (x: X): boolean =>
-      action === next.name ? x === next.x : x.k === 'call' && this.analysis.target(x.op).name === action;
+    const isAction = (x: X): boolean => (action === next.name ? x === next.x : x.k === 'call' && x.op.name === action);
     const bound = new Set<string>();
     const recorded = (call: X): X =>
       extra.reduce((all, variable) => {
@@ -103,7 +102,7 @@ export class Witnesses {
   /** Makes `x` store the argument of `call`, or the outermost witness, that has the variable's name. Undefined if there is neither. */
   private recording(x: X, call: X, variable: Variable): X | undefined {
     const { loc, name } = variable;
-    const op = call.k === 'call' ? this.analysis.target(call.op) : undefined;
+    const op = call.k === 'call' ? call.op : undefined;
     const argument = call.k === 'call' && op?.k === 'op' ? call.args[op.params.findIndex((p) => fieldName(p.name) === name)] : undefined;
     if (argument?.k === 'ref') return both(stored(variable, argument), x);
     // An argument such as Head(queue) may have a value only after the action's guards.
@@ -140,9 +139,8 @@ export class Witnesses {
         parts: [...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])],
         rebuild: (f) => ({ ...x, arms: x.arms.map((arm) => ({ ...arm, value: f(arm.value) })), other: x.other && f(x.other) }),
       };
-    const op = x.k === 'call' ? this.analysis.target(x.op) : undefined;
-    if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive || this.model.values.has(op))
-      return { parts: [], rebuild: () => x };
+    const op = x.k === 'call' ? x.op : undefined;
+    if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive) return { parts: [], rebuild: () => x };
     const { body } = op;
     const rebuild = (f: (part: X) => X): X => {
       const copy = { ...op, body: f(body) };

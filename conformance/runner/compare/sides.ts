@@ -406,7 +406,7 @@ export class Sides<S, A extends Tagged> {
       const { analysis } = this;
       const variables = this.instancesOf(label).map((i) => {
         const instance = instances[i];
-        return instance && decisiveVariables(model, analysis, instance.x);
+        return instance && decisiveVariables(analysis, instance.x);
       });
       this.deciders.set(label, variables.includes(undefined) ? undefined : this.abstractions.soleGroup(variables.flatMap((v) => v ?? [])));
     }

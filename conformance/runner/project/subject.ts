@@ -113,21 +113,15 @@ function definitionIn(module: ResolvedModule | undefined, name: string | undefin
 /** Longer values are truncated, to keep the list of bounds short. */
 const VALUE_LENGTH = 60;
 
+/** The lines of the configuration, such as `N = 3` and `Quorum <- Majorities`. A line such as `a1 = a1` only declares a model value, and is left out. */
+export function settingsOf({ values, heap, module }: Model, shown: (value: string) => string = (text) => text): readonly string[] {
+  const given = [...values].flatMap(([{ name }, value]) => (heap.toText(value) === name ? [] : `${name} = ${shown(heap.toText(value))}`));
+  return [...new Set([...given, ...(module.replacements ?? []).map(({ name, by }) => `${name} <- ${by}`)])];
+}
+
 /** A sentence such as `Bounds: N = 3, constraint Few.` */
 export function boundsText(model: Model): string {
-  const { heap } = model;
-  const values = [...model.values].flatMap(([symbol, value]) => {
-    const text = heap.toText(value);
-    // `a1 = a1` only declares a model value, so it is not a bound.
-    return text === symbol.name ? [] : [`${symbol.name} = ${truncate(text, VALUE_LENGTH)}`];
-  });
-  const replaced = [...model.replaced].map(([symbol, by]) => `${symbol.name} <- ${by.name}`);
-  const bounds = [
-    // A definition may appear once for each module that uses it.
-    ...new Set(values),
-    ...replaced,
-    ...limitsOf(model),
-  ];
+  const bounds = [...settingsOf(model, (text) => truncate(text, VALUE_LENGTH)), ...limitsOf(model)];
   return `Bounds: ${bounds.join(', ') || 'none'}.${shippedText(model.module)}`;
 }
 

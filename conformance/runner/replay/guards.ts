@@ -54,23 +54,19 @@ export function constantsIn(model: Model, formula: X, only?: string): readonly s
   const entered = [new Set<Callee>(), new Set<Callee>()] as const;
   const visit = (x: X, outer: boolean): void => {
     const counts = outer || formatLoc(x.loc) === only;
-    const symbol = x.k === 'call' ? x.op : x.k === 'ref' && x.sym.k === 'const' ? x.sym : undefined;
+    const value = x.k === 'ref' && x.sym.k === 'const' ? model.values.get(x.sym) : undefined;
+    const text = value === undefined ? undefined : model.heap.toText(value);
+    // `a1 = a1` only declares a model value.
+    if (counts && x.k === 'ref' && text !== undefined && text !== x.sym.name) found.add(`${x.sym.name} = ${text}`);
     const seen = entered[counts ? 1 : 0];
-    if (symbol !== undefined && !seen.has(symbol)) {
-      seen.add(symbol);
-      const setting = settingOf(model, symbol);
-      if (counts && setting !== undefined) found.add(setting);
-      if (setting === undefined && symbol.k === 'op' && symbol.body !== undefined) visit(symbol.body, counts);
+    if (x.k === 'call' && x.replaces !== undefined) {
+      if (counts) found.add(`${x.replaces.name} <- ${x.op.name}`);
+    } else if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && !seen.has(x.op)) {
+      seen.add(x.op);
+      visit(x.op.body, counts);
     }
     forEachChild(x, (child) => visit(child, counts));
   };
   visit(formula, only === undefined);
   return [...found];
-}
-
-/** Formats a symbol's setting. Returns undefined if the symbol is not set, or is only declared as a model value (`a1 = a1`). */
-export function settingOf({ values, replaced, heap }: Model, symbol: Callee): string | undefined {
-  const [value, by] = [values.get(symbol), replaced.get(symbol)];
-  if (by !== undefined) return `${symbol.name} <- ${by.name}`;
-  return value === undefined || heap.toText(value) === symbol.name ? undefined : `${symbol.name} = ${heap.toText(value)}`;
 }

@@ -16,7 +16,7 @@ import {
   reportModel,
   Sides,
   type StateValues,
-  settingOf,
+  settingsOf,
   type TraceResult,
   typedAs,
 } from '../../runner/index.ts';
@@ -125,8 +125,7 @@ function constantsOfStep(model: Model, { state, step, action }: ReplayFailure, g
   const definition = step && model.module.lookup(step.action.name);
   if (definition?.k === 'op' && definition.body !== undefined) return constantsIn(model, definition.body, guard);
   if (state === 0 && model.init !== undefined) return constantsIn(model, model.init.x);
-  const all = [...model.values.keys(), ...model.replaced.keys()].flatMap((symbol) => settingOf(model, symbol) ?? []);
-  return action === undefined || model.module.lookup(action.replace(/\(.*/s, '')) !== undefined ? all : [];
+  return action === undefined || model.module.lookup(action.replace(/\(.*/s, '')) !== undefined ? settingsOf(model) : [];
 }
 
 /** Hints about the configuration that may have produced the trace. */

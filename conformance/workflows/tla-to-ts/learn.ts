@@ -4,7 +4,6 @@
  */
 
 import {
-  Analysis,
   bodyOf,
   compileProgram,
   constantValue,
@@ -100,11 +99,7 @@ export function learn(model: Model, options: LearnOptions): Learned {
   const program = compileProgram(bare, plainLayout(model.module));
   const shapes = new Shapes(model.heap);
   const variables = model.module.variables.map((v) => ({ name: v.name, shape: emptyShape() }));
-  const analysis = new Analysis(model);
-  const choices = choicesByAction(program.instances, model.next?.name, (x) => {
-    const op = x.k === 'call' ? analysis.target(x.op) : undefined;
-    return op?.k === 'op' ? op : undefined;
-  });
+  const choices = choicesByAction(program.instances, model.next?.name, (x) => (x.k === 'call' && x.op.k === 'op' ? x.op : undefined));
   const hasChoices = [...choices.values()].flat().length > 0;
   const states: (readonly number[])[] = [];
   const search = new Search(program, {

@@ -359,7 +359,7 @@ export class ActionCompiler {
   private call(x: X & { k: 'call' }, from: Ctx, rest: Rest): void {
     const { g } = this;
     const ctx = this.counters?.called(x, from) ?? from;
-    const op = g.analysis.target(x.op);
+    const { op } = x;
     if (op.k === 'param') {
       const found = lookup(ctx.env, op);
       if (found?.binding.k === 'operator') {
@@ -369,7 +369,7 @@ export class ActionCompiler {
       }
       return this.predicate(x, from, rest);
     }
-    if (op.k !== 'op' || op.body === undefined || op.native !== undefined || g.model.values.has(op)) return this.predicate(x, from, rest);
+    if (op.k !== 'op' || op.body === undefined || op.native !== undefined) return this.predicate(x, from, rest);
     if (op.recursive) return this.recursive(op, x, from, rest);
     const captured = op.captures ? lookup(ctx.env, op) : undefined;
     if (captured?.binding.k === 'closure') return this.closure(x, captured.binding, from, ctx, rest);

@@ -6,11 +6,13 @@ import { linked } from '../../common/cast.ts';
 import {
   type Arg,
   type Binder,
+  bodyOf,
+  calledBy,
   forEachChild,
-  type OpSym,
   type ParamSym,
   type VarSym,
   withArguments,
+  withDefinitions,
   type X,
   type XOf,
 } from '../../semantics/ir.ts';
@@ -243,29 +245,19 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): Encl
     return undefined;
   };
   const close = (x: X, from: Env | undefined, all: boolean): X => {
-    const body = withDefinitions(g, x, from);
+    const body = withLocals(g, x, from);
     return withArguments(body, (sym) => argumentOf(body, sym, from, all));
   };
   return { x: close(action, env, everywhere), ctx: { ...ctx, env } };
 }
 
 /** Wraps an expression in the enclosing LET definitions that it uses. */
-function withDefinitions(g: Gen, x: X, env: Env | undefined): X {
-  const [defs, seen] = [new Set<OpSym>(), new Set<OpSym>()];
-  const visit = (y: X): void => {
-    for (const sym of g.analysis.free(y)) {
-      if (sym.k !== 'op' || sym.body === undefined || seen.has(sym)) continue;
-      seen.add(sym);
-      const kind = lookup(env, sym)?.binding.k;
-      if (kind !== 'closure' && kind !== 'operator' && kind !== 'recursive') continue;
-      if (kind === 'recursive' && g.analysis.searches(sym.body)) throw g.unsupported(WITHIN_ITSELF, x.loc);
-      // A definition comes after the definitions that it uses.
-      visit(sym.body);
-      defs.add(sym);
-    }
-  };
-  visit(x);
-  return defs.size === 0 ? x : { k: 'let', defs: [...defs], body: x, loc: x.loc };
+function withLocals(g: Gen, x: X, env: Env | undefined): X {
+  return withDefinitions(x, (op) => {
+    const kind = lookup(env, op)?.binding.k;
+    if (kind === 'recursive' && g.analysis.searches(bodyOf(op))) throw g.unsupported(WITHIN_ITSELF, x.loc);
+    return kind === 'closure' || kind === 'operator' || kind === 'recursive';
+  });
 }
 
 /** Whether the parameter is primed, explicitly or by an operator such as UNCHANGED. */
@@ -273,10 +265,7 @@ function isReadNext(g: Gen, x: X, sym: ParamSym): boolean {
   if (!g.analysis.mentions(x, sym)) return false;
   if (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED')) return true;
   if ((x.k === 'boxAction' || x.k === 'angleAction') && g.analysis.mentions(x.sub, sym)) return true;
-  if (x.k === 'call') {
-    const op = g.analysis.target(x.op);
-    if (op.k !== 'op' || (op.body !== undefined && g.analysis.hasPrime(op.body))) return true;
-  }
+  if (calledBy(x).some((op) => op.k !== 'op' || (op.body !== undefined && g.analysis.hasPrime(op.body)))) return true;
   let found = false;
   forEachChild(x, (child) => {
     found ||= isReadNext(g, child, sym);

@@ -67,6 +67,8 @@ export function genOwnEnabled(g: Gen, own: OwnAction, ctx: Ctx, loc: Loc): Code 
   const key = `enabled ${g.ordinal(own.action)}`;
   let name = g.functions.get(key);
   if (name === undefined) {
+    if (g.analysis.deep(action, new WeakMap(), (x) => x.k === 'ref' && x.sym.k === 'var' && !variables.includes(x.sym)))
+      throw g.unsupported('ENABLED in an instance of a nested module, of an action that uses a variable of the module around it', loc);
     const model = { ...g.model, module: { ...g.model.module, variables } };
     const { load, find } = finderOf(g.fork(model, plainLayout({ variables })), action, symbols, ctx);
     const row = new Int32Array(variables.length);

@@ -262,7 +262,7 @@ export function isWholeGuard(analysis: Analysis, x: X, ctx: Ctx): boolean {
 function isConjunction(analysis: Analysis, x: X): boolean {
   if (x.k === 'let') return isConjunction(analysis, x.body);
   if (x.k !== 'call') return x.k === 'prim' && x.op === '/\\';
-  const op = analysis.target(x.op);
+  const { op } = x;
   return op.k === 'op' && op.body !== undefined && !op.recursive && isConjunction(analysis, op.body);
 }
 

@@ -1,6 +1,5 @@
 /** Static analysis of an action: which variables decide whether it is enabled, and which conjuncts may branch. */
 import type { OpSym, X, XOf } from '../../semantics/ir.ts';
-import type { Model } from '../../semantics/model.ts';
 import type { Analysis } from '../analysis/analysis.ts';
 import { branches, primed, readsState } from '../generator/arguments.ts';
 import type { Ctx } from '../generator/code.ts';
@@ -10,8 +9,8 @@ import type { Gen } from '../generator/gen.ts';
  * The variables that decide whether an action is enabled, or `undefined` if that cannot be determined or depends on more than variables.
  * Assignments do not count, because `msgs' = msgs \cup {m}` always succeeds.
  */
-export function decisiveVariables(model: Model, analysis: Analysis, x: X): readonly number[] | undefined {
-  const reader = new Reader(model, analysis);
+export function decisiveVariables(analysis: Analysis, x: X): readonly number[] | undefined {
+  const reader = new Reader(analysis);
   reader.action(x);
   return reader.isKnown ? [...reader.read] : undefined;
 }
@@ -21,11 +20,9 @@ class Reader {
   readonly read: Set<number> = new Set();
   isKnown = true;
   private readonly definitions: Map<X, readonly number[]> = new Map();
-  private readonly model: Model;
   private readonly analysis: Analysis;
 
-  constructor(model: Model, analysis: Analysis) {
-    this.model = model;
+  constructor(analysis: Analysis) {
     this.analysis = analysis;
   }
 
@@ -95,8 +92,8 @@ class Reader {
 
   /** The body of the called definition, if it can be inlined. */
   private bodyOf(x: XOf<'call'>): X | undefined {
-    const op = this.analysis.target(x.op);
-    if (op.k !== 'op' || op.native !== undefined || op.recursive || this.model.values.has(op)) return undefined;
+    const { op } = x;
+    if (op.k !== 'op' || op.native !== undefined || op.recursive) return undefined;
     return x.args.some((arg) => arg.k === 'opArg') ? undefined : op.body;
   }
 }
@@ -128,7 +125,7 @@ function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): bool
     case 'let':
       return into(x.body);
     case 'call': {
-      const op = analysis.target(x.op);
+      const { op } = x;
       return op.k !== 'op' || (op.native === undefined && op.body !== undefined && intoDefinition(op, op.body));
     }
     case 'ref':
@@ -136,7 +133,7 @@ function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): bool
       return x.sym.k === 'param';
     case 'fcnApply': {
       if (x.fn.k === 'fcn') return into(x.fn.body);
-      const op = x.fn.k === 'call' ? analysis.target(x.fn.op) : undefined;
+      const op = x.fn.k === 'call' ? x.fn.op : undefined;
       return op?.k === 'op' && op.body?.k === 'fcn' && intoDefinition(op, op.body.body);
     }
     default:

@@ -52,7 +52,7 @@ export function splitActions(
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
     if (x.k === 'quant' && x.q === 'E') return exists(x, at);
     if (x.k === 'call') {
-      const op = g.analysis.target(x.op);
+      const { op } = x;
       if (op.k === 'op' && !op.captures && g.analysis.inlined(x.op) !== undefined) return call(x, op, at);
     }
     leaf(x, at);
@@ -63,7 +63,7 @@ export function splitActions(
     const values = x.args.map((a) => (a.k === 'opArg' || g.analysis.varies(a) ? undefined : evaluate(a, env)));
     if (values.some((v) => v === undefined)) {
       // As in TLC, the replacement of a constant operator does not take the name away from the action that calls it.
-      const keepsName = x.op.k === 'const' && at.name !== next.name;
+      const keepsName = x.replaces?.k === 'const' && at.name !== next.name;
       return keepsName ? leaf(x, at, at.calledAt) : leaf(x, { ...at, name: op.name, parameters: [] });
     }
     const bindings = op.params.map((sym, i) => ({ sym, value: values[i] as number }));
@@ -104,8 +104,8 @@ export function splitActions(
     const parts = known.get(x) ?? disjuncts(x);
     known.set(x, parts);
     for (const { x: part, call } of parts) {
-      const op = call === undefined ? undefined : g.analysis.target(call.op);
-      const named = call !== undefined && op?.k === 'op' && op.body !== undefined && !g.model.values.has(op);
+      const op = call === undefined ? undefined : call.op;
+      const named = call !== undefined && op?.k === 'op' && op.body !== undefined;
       out.push(
         named ? { ...at, name: op.name, parameters: [], x: part, root: call, loc: call.loc } : { ...at, x: part, root: part, loc: x.loc },
       );

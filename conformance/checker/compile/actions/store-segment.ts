@@ -47,7 +47,7 @@ function storeChanges(g: Gen, v: VarSym, x: X, from: Ctx): boolean {
   else if (e.k === 'fcn' && isFunction) return storeRestriction(g, v, e, ctx);
   else if (e.k === 'prim' && !isFunction) return storeOperator(g, v, e, ON_SETS[e.op], ctx);
   else if (e.k === 'call' && isFunction) {
-    const op = g.analysis.target(e.op);
+    const { op } = e;
     return storeOperator(g, v, e, op.k === 'op' ? ON_FUNCTIONS[op.native ?? ''] : undefined, ctx);
   } else return false;
   return true;

@@ -1,5 +1,5 @@
 /** Static analysis of expressions, such as the variables that they read and their side effects. Results are memoized. */
-import { boundBy, type Callee, calledBy, forEachChild, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
+import { boundBy, type Callee, calledBy, forEachChild, isLocal, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import type { Effects, RunOptions } from '../../semantics/run.ts';
 import { GrowingMap } from './growing-map.ts';
@@ -110,19 +110,8 @@ export class Analysis {
   /** Whether its answers also hold for another model. After a stack overflow they are incomplete, and hold for none. */
   fits(other: Model): boolean {
     const { model } = this;
-    const parts = ['heap', 'values', 'replaced', 'replacedIn', 'replacedWithin'] as const;
+    const parts = ['heap', 'values'] as const;
     return this.depth === 0 && this.effects === other.run.outside?.effects && parts.every((part) => model[part] === other[part]);
-  }
-
-  /** The operator that a call really runs, because the configuration may replace it. */
-  target(op: Callee): Callee {
-    if (op.k === 'param') return op;
-    const { replaced, replacedIn, replacedWithin } = this.model;
-    const found = replaced.get(op);
-    if (found !== undefined || op.k !== 'op') return found ?? op;
-    if (replacedIn.size + replacedWithin.size === 0) return op;
-    const name = `${op.module}!${op.name}`;
-    return replacedIn.get(name) ?? (op.outside === true ? undefined : replacedWithin.get(name)) ?? op;
   }
 
   /** Whether it is a constant expression without free parameters, so that it has the same value everywhere. */
@@ -200,15 +189,12 @@ export class Analysis {
         out.varies = true;
         out.variables = out.variables.with(x.sym.index, true);
       } else if (x.sym.k === 'param') out.params = out.params.with(x.sym, true);
-      else {
-        const t = this.target(x.sym);
-        if (t.k === 'op') this.addOperator(t, out);
-      }
     }
     if (isAction(x)) out.varies = true;
     // A composition counts its intermediate states, which is a visible effect.
     if (x.k === 'prim' && x.op === '\\cdot') out.shows = true;
     if (x.k === 'call') for (const op of calledBy(x)) this.addCallee(op, out);
+    if (x.k === 'call' && x.isRedrawn && x.op.k === 'op') this.addOperator(x.op, out);
     const bound = boundBy(x);
     if (bound.length === 0) return out;
     out.params = out.params.without(bound);
@@ -217,19 +203,18 @@ export class Analysis {
   }
 
   private addCallee(op: Callee, out: Gathering): void {
-    const t = this.target(op);
-    if (t.k === 'param') out.params = out.params.with(t, true);
-    if (t.k !== 'op' || this.model.values.has(t)) return;
-    if (t.native !== undefined) addNative(t.native, out, this.model);
-    else if (isLocal(t)) out.locals = out.locals.with(t, true);
-    if (!this.isDrawn(t)) this.addOperator(t, out);
+    if (op.k === 'param') out.params = out.params.with(op, true);
+    if (op.k !== 'op') return;
+    if (op.native !== undefined) addNative(op.native, out, this.model);
+    else if (isLocal(op)) out.locals = out.locals.with(op, true);
+    if (!this.isDrawn(op)) this.addOperator(op, out);
   }
 
   /** Whether it is a constant definition without parameters that prints or uses random operators. Such a definition is evaluated once per run. */
   isDrawn(op: OpSym): boolean {
     if (op.captures || op.params.length > 0 || op.recursive || op.body === undefined || op.native !== undefined) return false;
     const info = this.info(op.body);
-    return info.shows && !info.varies && isClosed(info) && !this.model.values.has(op);
+    return info.shows && !info.varies && isClosed(info);
   }
 
   /** Whether it reads no variable, but may still have a different value at each evaluation. */
@@ -239,7 +224,7 @@ export class Analysis {
   }
 
   private addOperator(op: OpSym, out: Gathering): void {
-    if (op.body === undefined || this.model.values.has(op)) return;
+    if (op.body === undefined) return;
     const i = this.info(op.body);
     // Its own parameters are bound by the call.
     merge(out, { ...i, params: i.params.without(op.params), locals: isLocal(op) ? NOTHING.locals : i.locals });
@@ -258,10 +243,7 @@ export class Analysis {
   /** Whether evaluating it iterates over a set. */
   loops(x: X): boolean {
     return this.deep(x, this.loopSets, (y) => {
-      if (y.k === 'call') {
-        const t = this.target(y.op);
-        if (t.k === 'op' && t.recursive) return true;
-      }
+      if (y.k === 'call' && y.op.k === 'op' && y.op.recursive) return true;
       return y.k === 'setFilter' || y.k === 'setMap' || y.k === 'fcn' || y.k === 'quant' || y.k === 'choose';
     });
   }
@@ -278,8 +260,7 @@ export class Analysis {
 
   /** The body of a called operator, or undefined if the compiler may not inline it. */
   inlined(op: Callee): X | undefined {
-    const t = this.target(op);
-    return t.k !== 'op' || t.native !== undefined || t.recursive || this.model.values.has(t) ? undefined : t.body;
+    return op.k !== 'op' || op.native !== undefined || op.recursive ? undefined : op.body;
   }
 
   /** Whether the expression, or an operator that it calls, contains an interval a..b. */
@@ -304,10 +285,7 @@ export class Analysis {
       forEachChild(x, (c) => {
         out ||= visit(c);
       });
-      for (const op of calledBy(x)) {
-        const t = this.target(op);
-        if (t.k === 'op' && t.body !== undefined && !this.model.values.has(t)) out ||= visit(t.body);
-      }
+      for (const op of calledBy(x)) if (op.k === 'op' && op.body !== undefined) out ||= visit(op.body);
       open.delete(x);
       known.set(x, out);
       if (!out) uncertain?.push(x);
@@ -404,7 +382,7 @@ export class Analysis {
   }
 
   private callForces(x: X & { readonly k: 'call' }, p: ParamSym): boolean {
-    const t = this.target(x.op);
+    const t = x.op;
     if (t.k !== 'op' || t.native?.startsWith('TLC!') === true) return false;
     const strict = t.native === undefined ? this.strictParams(t) : undefined;
     return x.args.some((a, i) => a.k !== 'opArg' && (strict === undefined || strict.has(i)) && this.forces(a, p));
@@ -453,10 +431,6 @@ function merge(into: Gathering, i: Info): void {
 
 function isClosed({ params, locals }: Info): boolean {
   return params.size + locals.size === 0;
-}
-
-function isLocal(op: OpSym): boolean {
-  return op.captures && op.name !== 'LAMBDA';
 }
 
 function callsIn(x: X, op: OpSym): boolean {

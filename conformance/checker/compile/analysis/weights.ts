@@ -54,9 +54,8 @@ export class Weights {
   }
 
   /** The arguments of a call, each with the use that the callee makes of it. */
-  private argumentsOf({ op: callee, args }: XOf<'call'>): readonly { readonly arg: X; readonly use: Use }[] {
-    const op = this.analysis.target(callee);
-    const isInlined = this.analysis.inlined(callee) !== undefined;
+  private argumentsOf({ op, args }: XOf<'call'>): readonly { readonly arg: X; readonly use: Use }[] {
+    const isInlined = this.analysis.inlined(op) !== undefined;
     const other: Use = { count: 1, isPrimed: op.k !== 'op' || (op.body !== undefined && this.analysis.hasPrime(op.body)) };
     return args.flatMap((a, i) => {
       const arg = a.k === 'opArg' ? this.analysis.inlined(a.op) : a;
@@ -88,7 +87,7 @@ export class Weights {
     };
     if (x.k !== 'call') forEachChild(x, add);
     else {
-      const op = this.analysis.target(x.op);
+      const { op } = x;
       if (op === param) count += 1;
       if (op.k === 'op' && op.body !== undefined && !op.params.includes(param)) add(op.body);
       for (const { arg, use } of this.argumentsOf(x)) add(arg, use);

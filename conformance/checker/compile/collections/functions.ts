@@ -15,7 +15,7 @@ function genApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code {
   if (path !== undefined) return readPath(g, path);
   const bag = g.analysis.size(x.fn) <= 2 ? pathOf(g, x.fn, ctx) : undefined;
   if (isBag(bag)) return { js: g.at(x.loc, `${segmentMethod(bag, 'apply')}(${g.tmpJs(ctx, g.part(x.arg, ctx))})`), rep: 'id' };
-  const { x: fn, ctx: at } = unfold(g, definitionBehind(g, x.fn), ctx);
+  const { x: fn, ctx: at } = unfold(g, x.fn, ctx);
   if (fn.k === 'fcn' && fn.self === undefined && isBeta(g, fn)) return beta(g, fn, at, x, ctx);
   const { js: f, lazy } = functionValue(g, x.fn, ctx);
   const a = g.gen(x.arg, ctx);
@@ -28,13 +28,6 @@ function genApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code {
 function functionValue(g: Gen, x: X, ctx: Ctx): Code {
   const c = g.gen(x, ctx);
   return c.lazy === true ? g.tmp(ctx, c) : { js: g.tmpJs(ctx, g.toId(c)), rep: 'id' };
-}
-
-/** The definition that replaces a constant whose value cannot be precomputed, such as [i \in Server |-> STRING]. */
-function definitionBehind(g: Gen, x: X): X {
-  if (x.k !== 'ref' || x.sym.k !== 'const' || g.constantOf(x) !== undefined) return x;
-  const op = g.analysis.target(x.sym);
-  return op.k === 'op' ? { k: 'call', op, args: [], loc: x.loc } : x;
 }
 
 /** `[x \in S |-> e][a]` is computed without the function where it is cheap, or where S cannot be enumerated. */

@@ -1,7 +1,6 @@
 /** Compiles logic, conditionals, names and calls. Each handler emits any statements first, and returns an expression without side effects. */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
-import { asWritten } from '../../semantics/chains.ts';
 import { type Arg, bodyOf, type Callee, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
 import { NONE, TRUE } from '../../values/heap.ts';
 import { equalInPlace } from '../collections/compare.ts';
@@ -178,11 +177,7 @@ export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
   if (sym.k === 'var') return readVariable(g, sym, ctx, x.loc);
   if (sym.k === 'const') {
     const value = g.model.values.get(sym);
-    if (value !== undefined) return konst(value);
-    const t = g.analysis.target(sym);
-    // As in TLC, a random operator that replaces a constant is re-evaluated at each use, unless it uses TLCEval.
-    if (t.k === 'op') return g.analysis.isDrawn(t) ? g.gen(bodyOf(t), { ...ctx, env: undefined }) : genCallee(g, t, [], undefined, ctx, x);
-    return g.fail(ctx, `The constant ${sym.name} has no value`, x.loc);
+    return value === undefined ? g.fail(ctx, `The constant ${sym.name} has no value`, x.loc) : konst(value);
   }
   const found = lookup(ctx.env, sym);
   if (found === undefined) throw new Error(`internal: ${sym.name} is not bound (${x.loc.line}:${x.loc.col})`);
@@ -194,16 +189,12 @@ export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
 }
 
 export function genCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Code {
+  if (x.isRedrawn && x.op.k === 'op' && g.analysis.isDrawn(x.op)) return g.gen(bodyOf(x.op), { ...ctx, env: undefined });
   return genCallee(g, x.op, x.args, ctx.env, ctx, x);
 }
 
 /** Compiles a call. The callee is resolved in `env`, and the arguments in `ctx.env`. */
-function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | undefined, ctx: Ctx, x: X): Code {
-  const op = g.analysis.target(callee);
-  // The replacement of an associative operator need not be associative.
-  if (op !== callee && asWritten(x) !== x) return g.gen(asWritten(x), ctx);
-  const value = op.k === 'param' ? undefined : g.model.values.get(op);
-  if (value !== undefined) return konst(value);
+function genCallee(g: Gen, op: Callee, args: readonly Arg[], env: Env | undefined, ctx: Ctx, x: X): Code {
   if (op.k === 'const') return g.fail(ctx, `The constant operator ${op.name} has no definition`, x.loc);
   if (op.k === 'param') {
     const found = lookup(env, op);

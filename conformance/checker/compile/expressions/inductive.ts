@@ -142,9 +142,8 @@ class Induction {
     if (next !== undefined && x.k === 'call' && ctx.block.region !== this.region && g.analysis.loops(next.x)) return this.all(x, ctx);
     if (next !== undefined) return this.enters(next.x) ? this.still(next.x, { ...next.ctx, block: ctx.block }) : this.all(x, ctx);
     if (x.k !== 'call') return this.all(x, ctx);
-    const op = g.analysis.target(x.op);
-    if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures || g.model.values.has(op))
-      return this.all(x, ctx);
+    const { op } = x;
+    if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures) return this.all(x, ctx);
     if (!this.enters(op.body)) return this.all(x, ctx);
     this.still(op.body, { ...ctx, env: bindArgs(g, op, x.args, undefined, ctx) });
   }

@@ -59,8 +59,8 @@ export function genRecursiveApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code | 
     const binding = fn.k === 'ref' && fn.sym.k === 'param' ? lookup(at.env, fn.sym)?.binding : undefined;
     if (binding?.k === 'closure') return behind(binding.x, { ...at, env: binding.env });
     if (fn.k === 'prim' && fn.op === "'") return behind(nth(fn.args, 0), { ...at, mode: 'T' });
-    const op = fn.k === 'call' ? g.analysis.target(fn.op) : undefined;
-    if (op?.k !== 'op' || g.model.values.has(op) || !isRecursiveFunction(g, op)) return undefined;
+    const op = fn.k === 'call' ? fn.op : undefined;
+    if (op?.k !== 'op' || !isRecursiveFunction(g, op)) return undefined;
     return { js: functionCall(g, op, at.env, at, x.loc)(g.tmpJs(ctx, g.id(x.arg, ctx))), rep: 'id' };
   };
   return behind(x.fn, ctx);
@@ -186,11 +186,10 @@ export function receive(
 
 /** An operator as a JavaScript function. */
 function operatorFunction(g: Gen, { op, loc }: OpArg, how: Passing, ctx: Ctx): string {
-  const target = g.analysis.target(op);
-  const known = target.k === 'param' ? lookup(ctx.env, target)?.binding : undefined;
+  const known = op.k === 'param' ? lookup(ctx.env, op)?.binding : undefined;
   if (known?.k === 'function' && ctx.mode === 'T') return known.next ?? known.js;
   if (known?.k === 'function' && (known.next !== undefined) === (how === 'both')) return known.js;
-  const arity = target.k === 'op' ? target.params.length : target.arity;
+  const arity = op.k === 'op' ? op.params.length : op.arity;
   const params = Array.from({ length: arity }, (_, i): ParamSym => ({ k: 'param', name: `v${i}`, arity: 0, loc }));
   const { names, env } = receive(
     g,

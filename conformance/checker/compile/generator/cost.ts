@@ -57,8 +57,7 @@ function compute(g: Gen, x: X): number {
   }
 }
 
-function ofCallee(g: Gen, { op: callee }: XOf<'call'>): number {
-  const op = g.analysis.target(callee);
+function ofCallee(g: Gen, { op }: XOf<'call'>): number {
   if (op.k !== 'op') return BUILDING;
   if (op.native !== undefined) return ARITHMETIC.has(op.module) || op.name === 'Len' ? 1 : BUILDING;
   return op.recursive || op.body === undefined ? RECURSION : costOf(g, op.body);

@@ -18,7 +18,7 @@ export function bindArgs(g: Gen, op: OpSym, args: readonly Arg[], env: Env | und
 
 /** The body of a called operator with its arguments bound, if the call can be inlined. */
 export function inlinedCall(g: Gen, e: X, ctx: Ctx): { readonly x: X; readonly ctx: Ctx } | undefined {
-  const op = e.k === 'call' ? g.analysis.target(e.op) : undefined;
+  const op = e.k === 'call' ? e.op : undefined;
   const body = op && g.analysis.inlined(op);
   if (e.k !== 'call' || op?.k !== 'op' || body === undefined || op.captures || g.isLarge(body)) return undefined;
   return { x: body, ctx: { ...ctx, env: bindArgs(g, op, e.args, undefined, ctx) } };
@@ -35,8 +35,7 @@ function closureBehind(x: X, env: Env | undefined): Closure | undefined {
 }
 
 /** The binding for an operator argument. A forwarded parameter is resolved immediately. */
-export function operatorBinding(g: Gen, callee: Callee, ctx: Ctx): OperatorBinding {
-  const op = g.analysis.target(callee);
+export function operatorBinding(g: Gen, op: Callee, ctx: Ctx): OperatorBinding {
   if (op.k === 'param') {
     const found = lookup(ctx.env, op);
     if (found?.binding.k === 'operator') return found.binding;
@@ -99,7 +98,7 @@ function isVast(g: Gen, x: X): boolean {
 export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): { x: X; ctx: Ctx } {
   let named: ParamSym | OpSym | undefined = x.k === 'ref' && x.sym.k === 'param' ? x.sym : undefined;
   if (x.k === 'call' && x.args.length === 0) {
-    const op = g.analysis.target(x.op);
+    const { op } = x;
     const body = g.analysis.inlined(x.op);
     if (op.k !== 'op' || body === undefined || op.params.length > 0 || isShared(g, op, ctx)) return { x, ctx };
     if (!op.captures) return evenLarge || !isOpaque(g, body) ? unfold(g, body, { ...ctx, env: undefined }, evenLarge) : { x, ctx };
@@ -122,12 +121,11 @@ export function isPower(set: X): boolean {
 export function unfoldCalls(g: Gen, set: X, ctx: Ctx): { x: X; ctx: Ctx } {
   const { x, ctx: at } = unfold(g, set, ctx);
   if (x.k !== 'call') return { x, ctx: at };
-  const op = g.analysis.target(x.op);
+  const { op } = x;
   if (op.k === 'op' && op.body?.k === 'setFilter' && isShared(g, op, at) && isPower(op.body.bound.set))
     return { x: op.body, ctx: { ...at, env: undefined } };
   if (x.args.length === 0) return { x, ctx: at };
-  if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures || g.model.values.has(op))
-    return { x, ctx: at };
+  if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures) return { x, ctx: at };
   if (isOpaque(g, op.body)) return { x, ctx: at };
   return unfoldCalls(g, op.body, { ...at, env: bindArgs(g, op, x.args, undefined, { ...at, block: ctx.block }) });
 }
@@ -180,8 +178,8 @@ export function follow(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } | undefined {
       : { x: found.body, ctx };
   }
   if (x.k !== 'call' || x.args.length > 0) return undefined;
-  const op = g.analysis.target(x.op);
-  if (op.k !== 'op' || op.body === undefined || op.recursive || g.model.values.has(op)) return undefined;
+  const { op } = x;
+  if (op.k !== 'op' || op.body === undefined || op.recursive) return undefined;
   if (!op.captures) return { x: op.body, ctx: { ...ctx, env: undefined } };
   const found = lookup(ctx.env, op);
   return found?.binding.k === 'closure' ? { x: found.binding.x, ctx: { ...ctx, env: found.binding.env } } : undefined;
@@ -205,7 +203,7 @@ function unary(fn: XOf<'fcn'>, env: Env | undefined): FunctionBehind | undefined
 /** The one-argument function that an expression defines or refers to. */
 export function functionBehind(g: Gen, x: X, ctx: Ctx): FunctionBehind | undefined {
   if (x.k === 'fcn') return unary(x, ctx.env);
-  const op = x.k === 'call' && x.args.length === 0 ? g.analysis.target(x.op) : undefined;
+  const op = x.k === 'call' && x.args.length === 0 ? x.op : undefined;
   const local = op?.k === 'op' && op.captures ? lookup(ctx.env, op) : undefined;
   if (op?.k === 'op' && op.body?.k === 'fcn' && local?.binding.k === 'recursive') return unary(op.body, local.at);
   const next = follow(g, x, ctx);

@@ -119,9 +119,8 @@ export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
       return found?.binding.k === 'closure' ? pathOf(g, found.binding.x, { ...ctx, env: found.binding.env }) : undefined;
     }
     case 'call': {
-      const op = g.analysis.target(x.op);
-      if (op.k !== 'op' || op.params.length > 0 || op.body === undefined || op.recursive || g.model.values.has(op) || isShared(g, op, ctx))
-        return undefined;
+      const { op } = x;
+      if (op.k !== 'op' || op.params.length > 0 || op.body === undefined || op.recursive || isShared(g, op, ctx)) return undefined;
       if (!op.captures) return pathOf(g, op.body, { ...ctx, env: undefined });
       const found = lookup(ctx.env, op);
       return found?.binding.k === 'closure' ? pathOf(g, found.binding.x, { ...ctx, env: found.binding.env }) : undefined;

@@ -83,7 +83,8 @@ class Forms {
     switch (x.k) {
       case 'ref':
         if (x.sym.k === 'param') return this.ofParameter(x.sym, at, path);
-        return x.sym.k === 'var' ? this.ofVariable(x.sym, path) : this.ofCall({ k: 'call', op: x.sym, args: [], loc: x.loc }, at, path);
+        // A configuration has no syntax for intervals.
+        return x.sym.k === 'var' ? this.ofVariable(x.sym, path) : 'listed';
       case 'call':
         return this.ofCall(x, at, path);
       case 'prim':
@@ -152,9 +153,7 @@ class Forms {
   }
 
   private ofCall(x: XOf<'call'>, at: Scoped, path: readonly Step[]): Form {
-    const op = this.g.analysis.target(x.op);
-    // A configuration has no syntax for intervals.
-    if (op.k !== 'param' && this.g.model.values.has(op)) return 'listed';
+    const { op } = x;
     if (op.k !== 'op') return 'unknown';
     if (op.native !== undefined) return this.ofNative(op.native, x, at, path);
     if (op.body === undefined || op.recursive) return 'unknown';

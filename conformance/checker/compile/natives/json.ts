@@ -106,7 +106,7 @@ function formOf(g: Gen, x: X, ctx: Ctx): Written {
 }
 
 function formOfCall(g: Gen, x: X & { readonly k: 'call' }, ctx: Ctx): Written {
-  const op = g.analysis.target(x.op);
+  const { op } = x;
   if (op.k !== 'op') return PLAIN;
   const argument = (i: number): Written => writtenAs(g, value(x.args, i), ctx);
   switch (op.native) {

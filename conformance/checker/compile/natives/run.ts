@@ -1,6 +1,7 @@
 /** Operators that access the checker's own state, such as TLCGet and TLCSet. They behave as in TLC with one worker. */
 import { type Loc, TlaError, withTabs } from '../../common/errors.ts';
-import { levelOf, type Named, type X } from '../../semantics/ir.ts';
+import type { Named, X } from '../../semantics/ir.ts';
+import { levelOf } from '../../semantics/levels.ts';
 import type { Model } from '../../semantics/model.ts';
 import { FIELDS } from '../../semantics/names.ts';
 import type { Run, StepTaken } from '../../semantics/run.ts';

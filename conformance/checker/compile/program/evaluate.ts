@@ -304,8 +304,6 @@ export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: 
 /** Evaluates, in order, the parameterless definitions that print or use random operators. TLC does the same at start-up. */
 export function drawConstants(model: Model, onPrint: Print, what: 'all' | 'without chance' = 'all'): void {
   const g = createGen(model, plainLayout(model.module), onPrint);
-  const { replaced, module } = model;
-  const given = [...replaced].flatMap(([name, op]) => (name.k === 'const' ? [op] : []));
-  for (const op of [...given, ...module.allDefinitions])
+  for (const op of model.module.allDefinitions)
     if (g.analysis.isDrawn(op) && (what === 'all' || !g.analysis.isChance(bodyOf(op)))) drawn(g, op);
 }

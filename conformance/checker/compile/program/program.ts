@@ -1,7 +1,8 @@
 /** A model compiled for one layout: JavaScript that loads states, generates successors, and evaluates predicates on them. */
 import { linked, nth } from '../../common/cast.ts';
 import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
-import { bodyOf, levelOf, type OpSym, variableIn, withoutValue, type X } from '../../semantics/ir.ts';
+import { bodyOf, type OpSym, variableIn, withoutValue, type X } from '../../semantics/ir.ts';
+import { levelOf } from '../../semantics/levels.ts';
 import { actionProperties, type Model, type Named } from '../../semantics/model.ts';
 import { K_LAZY } from '../../values/heap.ts';
 import { ActionCompiler } from '../actions/actions.ts';
@@ -448,9 +449,8 @@ interface Calls {
 const NONE: Calls = { actions: [], values: [], next: [] };
 
 /** The definition of this name. @throws TlaError `usage` where there is none */
-function definitionOf(model: Model, g: Gen, name: string): OpSym {
-  const sym = model.module.lookup(name);
-  const op = sym === undefined || sym.k === 'var' ? undefined : g.analysis.target(sym);
+function definitionOf(model: Model, name: string): OpSym {
+  const op = model.module.lookup(name);
   if (op?.k === 'op' && op.body !== undefined) return op;
   throw new TlaError('usage', `Module ${model.module.name} has no definition ${name}`);
 }
@@ -464,7 +464,7 @@ function within(g: Gen, op: OpSym, root: Ctx): { readonly ctx: Ctx; readonly par
 
 /** Writes a function that generates the successors of the current state by an action. @returns its name */
 function actionCall(g: Gen, name: string, guards: GuardTable | undefined): string {
-  const op = definitionOf(g.model, g, name);
+  const op = definitionOf(g.model, name);
   const emit = (at: Ctx): void => emitNext(g, at, { name, loc: bodyOf(op).loc });
   const { ctx, params } = within(g, op, { ...g.root('S', false), unrecorded: true });
   const js = g.name('call');
@@ -479,7 +479,7 @@ function actionCall(g: Gen, name: string, guards: GuardTable | undefined): strin
 
 /** Writes a function for the value of a definition in a state. @returns its name */
 function valueCall(g: Gen, name: string, mode: Mode): string {
-  const op = definitionOf(g.model, g, name);
+  const op = definitionOf(g.model, name);
   const { ctx, params } = within(g, op, { ...g.root(mode, true), unrecorded: true });
   const js = g.name('call');
   const value = g.part(bodyOf(op), ctx);

@@ -1,8 +1,11 @@
 /** The parameters, bound variables and local definitions that are in scope within a temporal formula. */
-import type { Arg, ParamSym, X, XOf } from '../../semantics/ir.ts';
+import { nth } from '../../common/cast.ts';
+import type { Arg, Callee, ParamSym, X, XOf } from '../../semantics/ir.ts';
+import { levelOf } from '../../semantics/levels.ts';
 import { bindLet } from '../expressions/expr.ts';
 import { type Code, type Ctx, type Env, konst } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
+import { operatorBinding } from '../generator/names.ts';
 import { evaluateConstant } from './evaluate.ts';
 
 /** A bound variable with one element of its set. */
@@ -18,6 +21,7 @@ interface Argument {
   readonly sym: ParamSym;
   readonly arg: Arg;
   readonly within: Scope;
+  level?: number;
   readonly outer: Scope;
 }
 
@@ -31,7 +35,7 @@ export function environment(g: Gen, scope: Scope, ctx: Ctx, codes?: ReadonlyMap<
   if (scope.k === 'let') return bindLet(g, scope.x, { ...ctx, env: outer }).env;
   const within = scope.within === scope.outer ? outer : environment(g, scope.within, ctx, codes);
   const { arg, sym } = scope;
-  if (arg.k === 'opArg') return { sym, binding: g.operator(g.analysis.target(arg.op), within, ctx), outer };
+  if (arg.k === 'opArg') return { sym, binding: operatorBinding(g, arg.op, { ...ctx, env: within }), outer };
   return { sym, binding: g.closure(arg, within, ctx), outer };
 }
 
@@ -43,6 +47,37 @@ export function constantIn(g: Gen, x: X, scope: Scope): number | undefined {
 export function bindingOf(scope: Scope, sym: ParamSym): Bound | Argument | undefined {
   for (let s = scope; s !== undefined; s = s.outer) if (s.k !== 'let' && s.sym === sym) return s;
   return undefined;
+}
+
+/** The level of an expression, with the arguments that its parameters stand for. */
+export function levelIn(x: X, scope: Scope): number {
+  return levelOf(x, (sym) => {
+    const found = bindingOf(scope, sym);
+    if (found?.k !== 'argument') return 0;
+    const { arg, within } = found;
+    found.level ??= levelIn(arg.k === 'opArg' ? { k: 'call', op: arg.op, args: [], loc: arg.loc } : arg, within);
+    return found.level;
+  });
+}
+
+/** The body of a LET or of a called definition, or the argument of a parameter, with its scope. It is undefined for other expressions. */
+export function entered(x: X, scope: Scope): { readonly x: X; readonly scope: Scope } | undefined {
+  if (x.k === 'let') return { x: x.body, scope: { k: 'let', x, outer: scope } };
+  if (x.k === 'ref') {
+    const found = x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
+    return found?.k === 'argument' && found.arg.k !== 'opArg' ? { x: found.arg, scope: found.within } : undefined;
+  }
+  if (x.k !== 'call') return undefined;
+  const { op, home } = operatorIn(x.op, scope);
+  if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive) return undefined;
+  const inner = op.params.reduce<Scope>((outer, sym, i) => ({ k: 'argument', sym, arg: nth(x.args, i), within: scope, outer }), home);
+  return { x: op.body, scope: inner };
+}
+
+/** The operator behind a parameter. Its body sees the names of the place that passed it, and not those of the call. */
+function operatorIn(op: Callee, scope: Scope): { readonly op: Callee; readonly home: Scope } {
+  const found = op.k === 'param' ? bindingOf(scope, op) : undefined;
+  return found?.k === 'argument' && found.arg.k === 'opArg' ? operatorIn(found.arg.op, found.within) : { op, home: scope };
 }
 
 export function isSameScope(a: Scope, b: Scope): boolean {

@@ -3,12 +3,12 @@
  * conditions are expanded.
  */
 import { type Loc, TlaError } from '../../common/errors.ts';
-import { type Arg, bodyOf, type Callee, levelOf, levelOfOperator, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
+import type { X, XOf } from '../../semantics/ir.ts';
 import { FALSE, TRUE } from '../../values/heap.ts';
 import { type ActionInstance, boundTo, separate } from '../actions/split.ts';
 import type { Gen } from '../generator/gen.ts';
 import { AtomCompiler, type Atoms } from './temporal-atoms.ts';
-import { bindingOf, constantIn, type Scope } from './temporal-scope.ts';
+import { constantIn, entered, levelIn, type Scope } from './temporal-scope.ts';
 
 /** A temporal formula in negation normal form: only atoms are negated. */
 export type Formula =
@@ -71,14 +71,12 @@ export class TemporalCompiler {
 
   /** @throws TlaError `unsupported` for a formula that TLC cannot check either */
   formula(x: X, negated = false, scope: Scope = undefined): Formula {
-    if (!this.isTemporal(x, scope)) return this.predicate(x, negated, scope);
+    if (levelIn(x, scope) <= 1) return this.predicate(x, negated, scope);
     switch (x.k) {
       case 'prim':
         return this.primitive(x, negated, scope);
       case 'quant':
         return this.quantifier(x, negated, scope);
-      case 'let':
-        return this.formula(x.body, negated, { k: 'let', x, outer: scope });
       case 'if':
         if (negated && this.asTlc)
           return both([
@@ -89,20 +87,16 @@ export class TemporalCompiler {
           both([this.formula(x.cond, false, scope), this.formula(x.then, negated, scope)]),
           both([this.formula(x.cond, true, scope), this.formula(x.else, negated, scope)]),
         ]);
-      case 'call':
-        return this.call(x, negated, scope);
-      case 'ref': {
-        const found = x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
-        if (found?.k !== 'argument' || found.arg.k === 'opArg') throw this.refused(x.loc);
-        return this.formula(found.arg, negated, found.within);
-      }
       case 'fairness':
         return this.fairness(x, negated, scope);
       case 'boxAction':
       case 'angleAction':
         return { k: 'atom', atom: this.atoms.step(x, scope), negated };
-      default:
-        throw this.refused(x.loc);
+      default: {
+        const inner = entered(x, scope);
+        if (inner === undefined) throw this.refused(x.loc);
+        return this.formula(inner.x, negated, inner.scope);
+      }
     }
   }
 
@@ -113,14 +107,6 @@ export class TemporalCompiler {
       loc,
       'temporal formula',
     );
-  }
-
-  /** Whether the expression, including its arguments, is an action or a temporal formula. */
-  private isTemporal(x: X, scope: Scope): boolean {
-    if (levelOf(x) > 1) return true;
-    for (let s = scope; s !== undefined; s = s.outer)
-      if (s.k === 'argument' && (s.arg.k === 'opArg' ? levelOfCallee(s.arg.op) : levelOf(s.arg)) > 1) return true;
-    return false;
   }
 
   private primitive(x: XOf<'prim'>, negated: boolean, scope: Scope): Formula {
@@ -151,8 +137,6 @@ export class TemporalCompiler {
           ? eventually(both([part(0, false), always(part(1, true))]))
           : always(either([part(0, true), eventually(part(1, false))]));
       default:
-        // The arguments are not temporal after all, so this is a state predicate.
-        if (levelOf(x) <= 1) return this.predicate(x, negated, scope);
         throw this.refused(x.loc);
     }
   }
@@ -190,26 +174,6 @@ export class TemporalCompiler {
     return Array.from({ length: g.heap.size(set) }, (_, i) => g.heap.elem(set, i));
   }
 
-  private call(x: XOf<'call'>, negated: boolean, scope: Scope): Formula {
-    const op = this.g.analysis.target(x.op);
-    if (op.k === 'param') {
-      const found = bindingOf(scope, op);
-      if (found?.k !== 'argument' || found.arg.k !== 'opArg' || found.arg.op.k !== 'op') throw this.refused(x.loc);
-      return this.formula(bodyOf(found.arg.op), negated, this.applied(found.arg.op, x.args, scope));
-    }
-    if (op.k !== 'op' || op.body === undefined || op.recursive) throw this.refused(x.loc);
-    return this.formula(op.body, negated, this.applied(op, x.args, scope));
-  }
-
-  private applied(op: OpSym, args: readonly Arg[], scope: Scope): Scope {
-    let out = scope;
-    op.params.forEach((sym, i) => {
-      const arg = args[i];
-      if (arg !== undefined) out = { k: 'argument', sym, arg, within: scope, outer: out };
-    });
-    return out;
-  }
-
   /**
    * WF_v(A): infinitely often, A is disabled or taken. SF_v(A): from some point on A is disabled, or it is taken infinitely often.
    * (Specifying Systems, 8.4 to 8.6)
@@ -236,10 +200,6 @@ export class TemporalCompiler {
     }
     return { k: 'atom', atom: this.atoms.predicate(x, scope), negated };
   }
-}
-
-function levelOfCallee(op: Callee): number {
-  return op.k === 'op' ? levelOfOperator(op) : 0;
 }
 
 /** The conjunction of formulas, simplified. */

@@ -31,7 +31,7 @@ Next == ${action}
 `;
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init\nNEXT Next\n' }, () => undefined);
   if (model.next === undefined) throw new Error('no next-state relation');
-  const found = decisiveVariables(model, new Analysis(model), model.next.x);
+  const found = decisiveVariables(new Analysis(model), model.next.x);
   return found?.map((v) => model.module.variables[v]?.name ?? '').sort();
 }
 
