@@ -92,6 +92,7 @@ export {
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
 export { commentsOf, expectationText, isDirective, type Mark } from './project/expectation.ts';
 export { hasOverrides, type Parts, refuseMisspelledOverrides } from './project/overrides.ts';
+export { Properties, propertyTitle, uncheckedProperties } from './project/properties.ts';
 export { boundsText, namedSubject, type Subject, settingsOf, subjectOf } from './project/subject.ts';
 export { constantsIn, falseGuards, type Guard, guardText } from './replay/guards.ts';
 export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
@@ -115,6 +116,6 @@ export {
   reportModel,
 } from './report/text.ts';
 export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
-export type { Unexplained, ValidationResult } from './validate/result.ts';
+export type { ConfiguredChecks, Unexplained, ValidationResult } from './validate/result.ts';
 export { Specification, type SpecificationFiles } from './validate/specification.ts';
 export { type ExplainedEvent, Validator } from './validate/validator.ts';

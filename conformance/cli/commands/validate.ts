@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { foreignFormats, plainTraceSpecifications, traceSpecifications } from '../../bindings/index.ts';
-import type { Unexplained, ValidationResult } from '../../runner/index.ts';
+import { type ConfiguredChecks, propertyTitle, type Unexplained, type ValidationResult } from '../../runner/index.ts';
 import {
   type Colors,
   colorsFor,
@@ -98,7 +98,7 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
   const report = { ...result, events: sumOf(result.groups, (g) => g.events), seconds: seconds(), explorer, command: shellLine(host.argv) };
   host.report(validateReport(report));
   io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, colorsFor(io.colors)));
-  return CODES[report.verdict];
+  return firstUnexplained(report)?.violated === undefined ? CODES[report.verdict] : EXIT.safety;
 }
 
 /** The first unexplained line, from the first group that has one. */
@@ -122,6 +122,7 @@ function validateDocument(report: ValidateReport): unknown {
     message,
     at,
     unknown,
+    properties: verdict === 'explained' ? checksOf(report) : undefined,
     ...(notes.length === 0 ? {} : { notes }),
     protocol,
     processes,
@@ -170,6 +171,29 @@ function actionTable({ groups }: ValidateReport, colors: Colors): string {
   return [colors.bold(line('action', 'lines')), ...[...counts].map(([name, n]) => line(name, grouped(n)))].join('\n');
 }
 
+/** A property counts as checked only if every group has checked it. */
+function checksOf({ groups }: ValidateReport): ConfiguredChecks {
+  const all = groups.flatMap(({ properties }) => properties ?? []);
+  const union = (key: Exclude<keyof ConfiguredChecks, 'isOnlyBehaviour'>): readonly string[] => [
+    ...new Set(all.flatMap((one) => one[key])),
+  ];
+  const notChecked = union('notChecked');
+  const checked = union('checked').filter((title) => !notChecked.includes(title));
+  return {
+    checked,
+    notChecked,
+    notApplied: union('notApplied'),
+    falseAssumptions: union('falseAssumptions'),
+    isOnlyBehaviour: all.every((one) => one.isOnlyBehaviour),
+  };
+}
+
+function checksClaim({ checked, notChecked, notApplied, falseAssumptions, isOnlyBehaviour }: ConfiguredChecks): string {
+  const list = (title: string, items: readonly string[]): string => (items.length === 0 ? '' : ` ${title}: ${items.join(', ')}.`);
+  const where = isOnlyBehaviour ? 'Checked in its states' : 'Checked in this behaviour, but not in others that may explain the logs too';
+  return `${list(where, checked)}${list('False for the constants of the logs', falseAssumptions)}${list('Not checked', notChecked)}${list('Not applied', notApplied)}`;
+}
+
 /** The last line, which states the result and the logs that it covers. */
 function validateClaim(report: ValidateReport, colors: Colors): string {
   const { verdict, message, processes, spec, groups, seconds } = report;
@@ -178,8 +202,10 @@ function validateClaim(report: ValidateReport, colors: Colors): string {
   const at = firstUnexplained(report);
   const skips = notesOf(report).length === 0 ? '' : ' Some input was skipped.';
   if (verdict === 'explained')
-    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${skips} Anything that the logs do not record was not checked.`;
+    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${skips}${checksClaim(checksOf(report))} Anything that the logs do not record was not checked.`;
   if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} were explained.`;
+  if (at?.violated !== undefined)
+    return `${colors.red(colors.bold('VIOLATED'))} A behaviour of ${spec} explains the logs up to ${at.file}:${at.line}, where ${propertyTitle(at.violated)} does not hold.`;
   return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it were explained.`;
 }
 
@@ -222,7 +248,7 @@ function groupFinding(
     ...at.guards.map((g) => ({ ...parsePlace(g.at), role: 'specification' })),
   ];
   return problemFinding(of, 'failed', {
-    rule: 'divergence',
+    rule: at.violated === undefined ? 'divergence' : 'safety',
     message: `${at.action}: ${at.message}`,
     places,
     details: unexplainedText(at, colorsFor(false)),

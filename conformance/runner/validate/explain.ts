@@ -1,9 +1,9 @@
 /** Decides whether a line of a log is a step of the specification, and if not, how the allowed steps differ from it. */
 import { TlaError } from '../../checker/index.ts';
-import type { Json } from '../adapters/contract.ts';
-import { matches } from './json.ts';
+import { fieldOf, matches } from './json.ts';
 import type { Event } from './log.ts';
 import type { Network } from './network.ts';
+import { addFields, omittedChanges, type ShownFields } from './omitted.ts';
 import type { Difference, FalseGuard } from './result.ts';
 import type { Specification, State, Step } from './specification.ts';
 
@@ -11,13 +11,15 @@ import type { Specification, State, Step } from './specification.ts';
 export interface Shown {
   /** The value of `TraceSeen` for the process. */
   readonly record: number;
-  /** The variables that this log shows, which are the ones in its first event. */
-  readonly variables: readonly string[];
+  /** Undefined for a log in another format, whose lines may show any part of the state. */
+  readonly fields: ShownFields | undefined;
 }
 
 export interface Explanation {
   /** The step that matches the line, or undefined if no allowed step does. */
   readonly step: Step | undefined;
+  /** All steps that match the line. Only the first is followed. */
+  readonly matching: readonly Step[];
   readonly shown: Shown | undefined;
   /** All steps that the specification allows for the line's action. */
   readonly allowed: readonly Step[];
@@ -42,15 +44,12 @@ export class Explainer {
   explain(process: number, state: State, event: Event, before: Shown | undefined): Explanation {
     const found = this.possible(process, state, event);
     const allowed = found.flatMap(({ steps }) => steps);
-    const last = event.isFirst ? undefined : before;
-    const step = allowed.find((one) => this.matchesLog(event, one, last));
-    if (step === undefined) return { step, shown: undefined, allowed, error: found.findLast(({ error }) => error !== undefined)?.error };
-    return {
-      step,
-      shown: { record: step.seen, variables: last?.variables ?? (event.isFirst ? Object.keys(event.seen) : []) },
-      allowed,
-      error: undefined,
-    };
+    const fields = event.isFirst ? new Map() : before?.fields;
+    if (fields !== undefined) addFields(fields, event.seen);
+    const matching = allowed.filter((one) => this.matchesLog(event, one, before));
+    const [step] = matching;
+    const error = step === undefined ? found.findLast((one) => one.error !== undefined)?.error : undefined;
+    return { step, matching, shown: step && { record: step.seen, fields }, allowed, error };
   }
 
   /** For an action that was logged as not taken: returns an allowed step, if there is one for every message that matches the line. */
@@ -84,36 +83,35 @@ export class Explainer {
   /** Lists the differences between an allowed step and the logged event. */
   differences(event: Event, step: Step, before: Shown | undefined): readonly Difference[] {
     const { heap } = this.spec;
-    const logged = new Map<string, Json | undefined>([...Object.entries(event.seen), ...Object.entries(event.disk)]);
     const { sent } = event;
     const other =
       sent === undefined || step.sent.some((m) => matches(heap, sent, m))
         ? []
         : [{ variable: 'sent', log: sent, spec: step.sent.map((m) => heap.toText(m)).join(', ') }];
-    if (!event.isFirst) for (const name of before?.variables ?? []) if (!logged.has(name)) logged.set(name, undefined);
-    return [
-      ...other,
-      ...[...logged].flatMap(([variable, log]) => {
-        const value = this.valueIn(variable in event.disk ? step.disk : step.seen, variable);
-        if (value !== undefined && (log === undefined ? value === this.valueIn(before?.record, variable) : matches(heap, log, value)))
-          return [];
-        return [{ variable, log, spec: value === undefined ? undefined : heap.toText(value) }];
-      }),
-    ];
+    const wrong = Object.entries({ ...event.seen, ...event.disk }).flatMap(([variable, log]) => {
+      const value = fieldOf(heap, Object.hasOwn(event.disk, variable) ? step.disk : step.seen, variable);
+      if (value !== undefined && matches(heap, log, value)) return [];
+      return [{ variable, log, spec: value === undefined ? undefined : heap.toText(value) }];
+    });
+    // A wrong variable is reported once, so its fields are not searched.
+    const seen = Object.fromEntries(
+      Object.entries(event.seen).map(([name, x]) => [name, wrong.some((w) => w.variable === name) ? null : x]),
+    );
+    return [...other, ...wrong, ...this.omitted({ ...event, seen }, step, before)];
   }
 
-  private matchesLog({ seen, disk, sent }: Event, step: Step, before: Shown | undefined): boolean {
+  private matchesLog(event: Event, step: Step, before: Shown | undefined): boolean {
     const { heap } = this.spec;
+    const { seen, disk, sent } = event;
     if (sent !== undefined && !step.sent.some((m) => matches(heap, sent, m))) return false;
     if (!matches(heap, seen, step.seen) || (step.disk !== undefined && !matches(heap, disk, step.disk))) return false;
-    if (before === undefined || step.seen === before.record) return true;
-    return before.variables.every((name) => name in seen || this.valueIn(step.seen, name) === this.valueIn(before.record, name));
+    return this.omitted(event, step, before).length === 0;
   }
 
-  private valueIn(record: number | undefined, name: string): number | undefined {
+  private omitted({ seen, isFirst }: Event, step: Step, before: Shown | undefined): readonly Difference[] {
     const { heap } = this.spec;
-    if (record === undefined) return undefined;
-    const at = heap.fieldPos(heap.domain(record), heap.str(name));
-    return at < 0 ? undefined : heap.fnValue(record, at);
+    if (isFirst || before?.fields === undefined) return [];
+    const found = omittedChanges(heap, seen, step.seen, before.record, before.fields);
+    return found.map(([path, value]) => ({ variable: path.slice(1), log: undefined, spec: heap.toText(value) }));
   }
 }

@@ -65,9 +65,10 @@ export function matches(heap: Heap, x: Json, id: number): boolean {
   }
 }
 
+/** A repeated element does not match, although two records of the set may differ only in omitted fields. */
 function matchesSet(heap: Heap, x: readonly Json[], set: number): boolean {
   const n = heap.size(set);
-  if (x.length !== n) return false;
+  if (x.length !== n || (x.some((y) => typeof y === 'object') && new Set(x.map(sortedJson)).size < n)) return false;
   const left = [...elementsOf(heap, set)];
   return x.every((y) => {
     const at = left.findIndex((e) => matches(heap, y, e));
@@ -77,8 +78,15 @@ function matchesSet(heap: Heap, x: readonly Json[], set: number): boolean {
 }
 
 function matchesField(heap: Heap, x: Json, record: number, name: string): boolean {
-  const at = heap.fieldPos(heap.domain(record), heap.str(name));
-  return at >= 0 && matches(heap, x, heap.fnValue(record, at));
+  const value = fieldOf(heap, record, name);
+  return value !== undefined && matches(heap, x, value);
+}
+
+/** Returns undefined if the value is not a record with this field. */
+export function fieldOf(heap: Heap, value: number | undefined, name: string): number | undefined {
+  if (value === undefined || heap.kind(value) !== K_REC) return undefined;
+  const at = heap.fieldPos(heap.domain(value), heap.str(name));
+  return at < 0 ? undefined : heap.fnValue(value, at);
 }
 
 /** Returns a lookup key for JSON. A matching TLA+ value has the same key, but different values may share a key too. */

@@ -1,7 +1,8 @@
 /** The results of validating logs. */
 import type { Json } from '../adapters/contract.ts';
+import type { PropertySummary, Violation } from '../compare/result.ts';
 
-/** A variable whose logged value differs from its value in the specification. */
+/** A variable or nested field whose logged value differs from its value in the specification. */
 export interface Difference {
   readonly variable: string;
   /** The logged value. Undefined if the log says that the variable did not change. */
@@ -30,6 +31,8 @@ export interface Unexplained {
   readonly differences: readonly Difference[];
   /** The false guards, if the action is not enabled. */
   readonly guards: readonly FalseGuard[];
+  /** Set if the specification allows the line, but a property of the configuration is false there. */
+  readonly violated?: Pick<Violation, 'kind' | 'name'>;
 }
 
 /** A line that the specification does not understand. It is not evidence of a bug in the server. */
@@ -38,6 +41,16 @@ export interface UnknownEvent {
   readonly line: number;
   /** The event's name. Undefined if the module does not define `TraceEventName`. */
   readonly event: string | undefined;
+}
+
+/** The parts of the configuration that a validation has checked, and the parts that it has left out. */
+export interface ConfiguredChecks extends PropertySummary {
+  /** These do not fail a validation, because a trace module may go beyond the bounds that the specification assumes. */
+  readonly falseAssumptions: readonly string[];
+  /** Entries such as `CONSTRAINT Small`. */
+  readonly notApplied: readonly string[];
+  /** False if other behaviours may explain the logs too, because of several logs or several steps that match a line. */
+  readonly isOnlyBehaviour: boolean;
 }
 
 export interface ValidationResult {
@@ -50,4 +63,5 @@ export interface ValidationResult {
   readonly at: Unexplained | undefined;
   /** The line that caused an `incomplete` verdict, if the specification did not understand it. */
   readonly unknown?: UnknownEvent;
+  readonly properties?: ConfiguredChecks;
 }

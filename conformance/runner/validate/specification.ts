@@ -24,6 +24,7 @@ import {
   loadModule,
   type Model,
   type ModuleReader,
+  orUndefined,
   type Program,
   plainLayout,
   type Source,
@@ -134,6 +135,8 @@ export class Specification {
   readonly initial: State;
   readonly model: Model;
   readonly sources: Sources;
+  /** The variables whose values `TraceGiven` or `TraceKept` has changed so far. */
+  readonly overridden: Set<number> = new Set();
   private readonly files: SpecificationFiles;
   private readonly header: Fields;
   private readonly texts: Set<string>;
@@ -186,7 +189,9 @@ export class Specification {
 
   /** Returns a copy of the specification with a fresh heap, so that unused values are freed. */
   renewed(): Specification {
-    return new Specification(this.files, this.header);
+    const copy = new Specification(this.files, this.header);
+    for (const variable of this.overridden) copy.overridden.add(variable);
+    return copy;
   }
 
   /** Applies `TraceKept`, which drops the parts of a state that these processes no longer need. */
@@ -266,6 +271,14 @@ export class Specification {
     return toJson(this.heap, this.program.value(definition));
   }
 
+  /** Evaluates the assumptions. `holds` is undefined if that fails, for example because a constant is infinite. */
+  assumptions(): readonly { readonly name: string; readonly holds: boolean | undefined }[] {
+    return this.model.assumes.map(({ name, x }) => {
+      const value = orUndefined(() => this.program.constant(x));
+      return { name, holds: value === undefined ? undefined : orUndefined(() => this.heap.boolVal(value)) };
+    });
+  }
+
   /** Returns the variables that `TraceGiven` overrides. Their values after a step are irrelevant. @param event any explained event */
   givenFor(state: State, event: Event, message: number | undefined): readonly string[] {
     const { heap, program } = this;
@@ -283,6 +296,7 @@ export class Specification {
       const at = this.variables.get(heap.strVal(name));
       if (at === undefined) throw usageError(`${definition} gives a value to ${heap.strVal(name)}, which is not a variable`);
       changed[at] = heap.fnValue(record, n);
+      if (changed[at] !== state[at]) this.overridden.add(at);
     });
     return changed;
   }

@@ -7,6 +7,8 @@
 import { TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
 import { oneLine } from '../../support/index.ts';
 import type { Fields } from '../adapters/contract.ts';
+import { propertyTitle } from '../project/properties.ts';
+import { Checks } from './checks.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
 import { eventName, foreignTurn, timeFields } from './foreign.ts';
 import type { ObjectLine } from './lines.ts';
@@ -110,7 +112,7 @@ class Stuck extends Error {
   }
 }
 
-/** Thrown when a limit is reached. */
+/** Thrown when a limit is reached, or a property cannot be evaluated. */
 class OutOfBounds extends Error {}
 
 /** Thrown at a line that the specification does not understand. */
@@ -130,6 +132,9 @@ export class Validator {
   private spec: Specification;
   private network: Network;
   private explainer: Explainer;
+  private checks: Checks;
+  /** True once a line has matched steps to different states. */
+  private isAmbiguous = false;
   private readonly processes: readonly Process[];
   private readonly group: number;
   private readonly options: ValidatorOptions;
@@ -154,6 +159,7 @@ export class Validator {
     this.times = new RelativeTimes(timeFields(spec));
     this.network = new Network(spec.heap);
     this.explainer = new Explainer(spec, this.network);
+    this.checks = new Checks(spec);
     this.processes = logs.map((log) => {
       const turns = log.turns();
       return { log, id: spec.heap.str(log.header.process), turns, turn: turns.next().value ?? undefined, shown: undefined };
@@ -163,6 +169,7 @@ export class Validator {
   /** Runs the validation. @param onProgress called regularly with the number of events; it returns true to stop the run */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
     try {
+      this.checkStart();
       while (this.advance()) if (onProgress(this.events)) return this.result('incomplete', 'the check was interrupted');
       if (this.processes.some(({ turn }) => turn !== undefined)) this.missing();
     } catch (error) {
@@ -178,7 +185,35 @@ export class Validator {
     const { count, first } = this.skipped;
     const others = count === 1 ? '' : ` and ${count - 1} more`;
     if (count > 0) this.options.onNote?.(`${this.options.foreignName}:${first}: ${this.spec.path} skips this line${others}`);
-    return { verdict, message, events: this.events, actions: this.actions, at: undefined };
+    const isOnlyBehaviour = !this.isAmbiguous && (this.processes.length < 2 || this.options.foreign !== undefined);
+    const properties = { ...this.checks.summary(), isOnlyBehaviour };
+    return { verdict, message, events: this.events, actions: this.actions, at: undefined, properties };
+  }
+
+  /** @throws Stuck if the initial state violates a property */
+  private checkStart(): void {
+    const violated = this.checks.atStart();
+    if (this.checks.error !== undefined) throw new OutOfBounds(`in the initial state, ${this.checks.error}`);
+    const log = this.processes[0]?.log;
+    if (violated === undefined || log === undefined) return;
+    const message = `${propertyTitle(violated)} does not hold in the initial state`;
+    const place = { file: log.name, line: 1, group: this.group, process: log.header.process };
+    throw new Stuck({ ...place, action: 'the start', message, differences: [], guards: [], violated }, 'violation');
+  }
+
+  /** Describes the first property that one of a line's steps violates. As in TLC, a step counts even if later lines rule it out. */
+  private violation(process: Process, event: Event, from: State, steps: readonly Step[]): Stuck | undefined {
+    const allows = (what: string, more: Partial<Unexplained>): Stuck =>
+      this.unexplained(process, event, `the specification allows this step, which violates ${what}`, more, 'violation');
+    const [first] = steps;
+    if (first !== undefined && first.violated.length > 0) return allows(first.violated.join(', '), {});
+    for (const { state } of steps) {
+      this.isAmbiguous ||= state !== first?.state && state.some((value, i) => value !== first?.state[i]);
+      const violated = this.checks.atStep(from, state);
+      if (violated !== undefined) return allows(propertyTitle(violated), { violated });
+      if (this.checks.error !== undefined) throw new OutOfBounds(`at ${process.log.name}:${event.line}, ${this.checks.error}`);
+    }
+    return undefined;
   }
 
   /** Lets each process take turns until it needs an unsent message or reaches the `ahead` limit. Returns true if any process advanced. */
@@ -268,6 +303,7 @@ export class Validator {
     // Messages that were found earlier may now be forgotten.
     this.received = new WeakMap();
     this.explainer = new Explainer(this.spec, this.network);
+    this.checks = new Checks(this.spec);
     if (heap.count > options.values)
       throw new OutOfBounds(`the state of the specification has more than ${options.values} values, the limit`);
     // The threshold grows with the live data, so that a growing state is not copied too often.
@@ -329,11 +365,10 @@ export class Validator {
       }
       const found = this.explainer.explain(process.id, state, event, shown);
       const { step } = found;
-      if (step === undefined || step.violated.length > 0) {
+      const violation = this.violation(process, event, state, found.matching);
+      if (step === undefined || violation !== undefined) {
         this.reportExplained(process, events, steps);
-        if (step === undefined) return this.stuck(process, state, event, found, shown);
-        const message = `the specification allows this step, which violates ${step.violated.join(', ')}`;
-        throw this.unexplained(process, event, message, {}, 'violation');
+        throw violation ?? this.stuck(process, state, event, found, shown);
       }
       state = step.state;
       shown = found.shown;

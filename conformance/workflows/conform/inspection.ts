@@ -8,7 +8,9 @@ import {
   type LockstepResult,
   type Pair,
   type PairPath,
+  Properties,
   pathStep,
+  propertyTitle,
   type Relation,
   STUTTER,
   typedAs,
@@ -16,7 +18,6 @@ import {
   type Violation,
   Witnesses,
 } from '../../runner/index.ts';
-import { Properties, propertyTitle } from './properties.ts';
 
 interface Agreed<S, A extends Tagged> extends Around<S, A> {
   readonly pair: Pair<S>;

@@ -50,6 +50,7 @@ import {
   stoppedResult,
   titleOf,
   UnfitValue,
+  uncheckedProperties,
   type Waiting,
   type WalkOptions,
   walksWaiting,
@@ -76,7 +77,6 @@ import { Interrupted, outOfMemory, stackOverflow } from '../../support/index-nod
 import { writeItfTrace } from '../../traces/index.ts';
 import { Inspection } from './inspection.ts';
 import type { ModelReport, Search, Task } from './model-report.ts';
-import { uncheckedProperties } from './properties.ts';
 /** The message of a result when memory has run out. */
 export const OUT_OF_MEMORY = 'out of memory';
 

@@ -13,7 +13,8 @@ import {
   withPlace,
   type X,
 } from '../../checker/index.ts';
-import type { PropertySummary, Relation, Violation } from '../../runner/index.ts';
+import type { Relation } from '../compare/binding.ts';
+import type { PropertySummary, Violation } from '../compare/result.ts';
 
 type State = readonly number[];
 
@@ -53,26 +54,35 @@ export function uncheckedProperties(model: Model): PropertySummary {
 }
 
 export class Properties {
-  readonly summary: PropertySummary;
   /** Describes the first property that could not be evaluated. */
   error: string | undefined;
   /** A program of its own leaves the state of the comparison alone. */
   private readonly program: Program;
   private readonly audit: Audit | undefined;
-  private readonly checked: readonly Property[];
+  private readonly analysis: Analysis;
+  private readonly all: readonly Property[];
+  private checked: readonly Property[];
   private readonly compiled: Map<Property, () => boolean> = new Map();
 
   constructor(model: Model, relation: Relation, audit: Audit | undefined) {
     this.audit = audit;
-    const analysis = new Analysis(model);
+    this.analysis = new Analysis(model);
     // With `refines`, a step of the code may be several steps, which an action property need not allow.
     const isChecked = ({ scope, x }: Property): boolean =>
-      scope !== 'behaviour' && (scope !== 'step' || relation === 'identical') && !analysis.dependsOnRun(x);
-    const all = propertiesOf(model);
-    this.checked = all.filter(isChecked);
-    const others = all.filter((property) => !isChecked(property));
-    this.summary = summaryOf(model, this.checked, others);
+      scope !== 'behaviour' && (scope !== 'step' || relation === 'identical') && !this.analysis.dependsOnRun(x);
+    this.all = propertiesOf(model);
+    this.checked = this.all.filter(isChecked);
     this.program = compileProgram({ ...withoutProperties(model), init: undefined, next: undefined }, plainLayout(model.module));
+  }
+
+  get summary(): PropertySummary {
+    const others = this.all.filter((property) => !this.checked.includes(property));
+    return summaryOf(this.program.model, this.checked, others);
+  }
+
+  /** Stops checking the properties of states and steps that read one of these variables. */
+  skipReading(variables: ReadonlySet<number>): void {
+    this.checked = this.checked.filter(({ scope, x }) => scope === 'start' || !this.analysis.variables(x).some((v) => variables.has(v)));
   }
 
   /** The first property of this scope that is false in the state `to`, or of the step to it. */
