@@ -3,7 +3,7 @@
 import { Command, CommanderError, Help } from 'commander';
 import { exitCodeOf, TlaError } from '../checker/index.ts';
 import { colorsFor, placeAt } from '../runner/index-node.ts';
-import { Interrupted, lockstepCommand, outOfMemory, packageOf, shellLine } from '../support/index-node.ts';
+import { dropShare, Interrupted, lockstepCommand, outOfMemory, packageOf, type Shard, shellLine } from '../support/index-node.ts';
 import { escaping } from './print/terminal.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
 import { type Failure as ReportedFailure, Reporting } from './shared/reporting.ts';
@@ -81,7 +81,11 @@ async function createProgram(host: Host, begin: () => void): Promise<Command> {
     .configureHelp({ commandUsage: (command) => new Help().commandUsage(command).replace('lockstep', () => lockstepCommand()) })
     .exitOverride()
     .showHelpAfterError(`(${lockstepCommand()} --help lists the commands and their options)`);
-  program.hook('preAction', begin);
+  program.hook('preAction', (_, command) => {
+    begin();
+    const { shard } = command.opts<{ shard?: Shard }>();
+    if (shard !== undefined) dropShare(io.cwd, host.argv, shard);
+  });
   await addCommands(program, host);
   return program;
 }

@@ -4,8 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, uti
 import { join, resolve } from 'node:path';
 import { lockstepCommand } from './command-line.ts';
 import { reason } from './files.ts';
-import { changeTime, fromPortable, type Inputs, sha256, toPortable } from './inputs.ts';
-import { fromJson } from './shards.ts';
+import { changeTime, fromJson, fromPortable, type Inputs, sha256, toPortable } from './inputs.ts';
 
 /** The place of one result. */
 export interface CacheEntry<T> {

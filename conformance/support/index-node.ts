@@ -30,7 +30,8 @@ export {
   readText,
   readTextFile,
 } from './read.ts';
-export { foundIn, inOrder, randomShare, readShares, SHARDS, type Shard, type Shares, shareOf, writeShare } from './shards.ts';
+export { type Read, type Seen, seenIn, withList } from './seen.ts';
+export { dropShare, foundIn, inOrder, randomShare, readShares, SHARDS, type Shard, type Shares, shareOf, writeShare } from './shards.ts';
 export {
   ALONE,
   CONFORM_FLAGS,

@@ -5,11 +5,21 @@ import { createRequire } from 'node:module';
 import { join, sep } from 'node:path';
 import { getOrCompute } from './collections.ts';
 import { packageOf } from './package.ts';
-import { toJson } from './shards.ts';
 import { isBuilt } from './threads.ts';
 
 /** A digest, and the change times of the files that it covers. A string instead says why the inputs are not all known. */
 export type Inputs = { readonly digest: string; readonly times: ReadonlyMap<string, number | undefined> } | string;
+
+/** Like `JSON.stringify`, for data with maps. */
+export function toJson(data: unknown): string {
+  return JSON.stringify(data, (_, value: unknown) => (value instanceof Map ? { map: [...value] } : value));
+}
+
+export function fromJson<T>(text: string): T {
+  return JSON.parse(text, (_, value: { readonly map?: Iterable<readonly [string, unknown]> } | null): unknown =>
+    typeof value === 'object' && Array.isArray(value?.map) && Object.keys(value).length === 1 ? new Map(value.map) : value,
+  );
+}
 
 export function sha256(data: string | Uint8Array): string {
   return createHash('sha256').update(data).digest('hex');
@@ -71,6 +81,15 @@ function dependencyDigests(): readonly (string | undefined)[] {
     const root = folders.map((folder) => join(folder, name)).find((folder) => existsSync(join(folder, 'dist')));
     return root && distDigest(root);
   });
+}
+
+/** Lockstep's own code. The digests of the sources are the same on every machine that builds them. */
+export function buildDigest(): string {
+  const { root } = packageOf();
+  const file = join(root, BUILD_RECORD);
+  if (!isBuilt() || !existsSync(file)) return 'not built';
+  const { built, ...sources }: BuildRecord = JSON.parse(readFileSync(file, 'utf8'));
+  return distDigest(root, BUILT) === built ? sha256(JSON.stringify(sources)) : distDigest(root, BUILT);
 }
 
 /** Lockstep's own code, and the Node.js that runs it. @param protocol the built-in protocol that runs too, such as `raft` or `raft/step` */

@@ -4,15 +4,17 @@
  */
 
 import { createHash } from 'node:crypto';
-import { readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readdirSync, rmSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
 import { MAX_SEED, usageError } from '../checker/index.ts';
 import { groupBy } from './collections.ts';
 import { shellLine } from './command-line.ts';
-import { makeFolder, writeWhole } from './files.ts';
+import { isFile, makeFolder, writeWhole } from './files.ts';
+import { fromJson, sha256, toJson } from './inputs.ts';
 import { packageOf } from './package.ts';
 import { anySeed } from './random.ts';
 import { orUsageError, readData } from './read.ts';
+import { changedSince, differingInputs, type Seen } from './seen.ts';
 
 /** The number of this machine, from 1, and the number of machines. */
 export interface Shard {
@@ -23,7 +25,7 @@ export interface Shard {
 /** The folder for the files. */
 export const SHARDS = 'lockstep-shards';
 
-const FORMAT = 1;
+const FORMAT = 2;
 
 /** The saved result of one machine. */
 export interface SavedShare {
@@ -32,6 +34,7 @@ export interface SavedShare {
   /** The command line, without the options that may differ between machines. */
   readonly argv: readonly string[];
   readonly shard: Shard;
+  readonly seen: Seen;
   /** The command's own result, as JSON. */
   readonly found: string;
 }
@@ -66,33 +69,73 @@ export function randomShare(
 /** The options with a value that may differ between machines. */
 const PER_MACHINE = /^--(shard|reporter|report|workers|cache)(=|$)/;
 
-function common(argv: readonly string[]): readonly string[] {
-  return argv.filter(
+/** Paths in the current folder are made relative, because that folder may differ between machines too. */
+function common(cwd: string, argv: readonly string[]): readonly string[] {
+  const kept = argv.filter(
     (word, i) =>
       !PER_MACHINE.test(word) && word !== '--json' && !(PER_MACHINE.test(argv[i - 1] ?? '') && argv[i - 1]?.includes('=') === false),
   );
+  return kept.map((word) => {
+    const [, option = '', path = ''] = /^(--[\w-]+=)?(.*)$/s.exec(word) ?? [];
+    return `${path}${sep}`.startsWith(join(cwd, sep)) ? `${option}.${path.slice(join(cwd, sep).length - 1)}` : word;
+  });
+}
+
+function fileOf(cwd: string, argv: readonly string[], { index, count }: Shard): string {
+  return join(SHARDS, `${argv[0]}-${sha256(JSON.stringify(common(cwd, argv))).slice(0, 8)}-${index}-of-${count}.json`);
+}
+
+/** Deletes this shard's earlier result, which would otherwise stand in for a run that fails or is killed. */
+export function dropShare(cwd: string, argv: readonly string[], shard: Shard): void {
+  const file = fileOf(cwd, argv, shard);
+  if (isFile(cwd, file)) orUsageError('The earlier share', file, () => rmSync(resolve(cwd, file)));
 }
 
 /** Saves this machine's result. @returns the path of the file @throws TlaError `usage` if the file cannot be written */
-export function writeShare(cwd: string, argv: readonly string[], shard: Shard, found: unknown): string {
-  const kept: SavedShare = { format: FORMAT, version: packageOf().version, argv: common(argv), shard, found: toJson(found) };
-  const run = createHash('sha256').update(JSON.stringify(kept.argv)).digest('hex').slice(0, 8);
-  const file = join(SHARDS, `${argv[0]}-${run}-${shard.index}-of-${shard.count}.json`);
+export function writeShare(cwd: string, argv: readonly string[], shard: Shard, seen: Seen, found: unknown): string {
+  const kept: SavedShare = { format: FORMAT, version: packageOf().version, argv: common(cwd, argv), shard, seen, found: toJson(found) };
+  const file = fileOf(cwd, argv, shard);
   makeFolder(cwd, SHARDS);
   writeWhole(cwd, file, `${JSON.stringify(kept)}\n`);
   return file;
 }
 
-/** Reads the shares in a folder, grouped by run and sorted by index. @throws TlaError `usage` if a share is missing or from another version */
+/** Reads the shares in a folder, grouped by run and sorted by index. @throws TlaError `usage` unless they make up whole runs */
 export function readShares(cwd: string, folder: string): readonly Shares[] {
   const all = namesIn(cwd, folder).map((name) => keptIn(join(folder, name), readData(cwd, join(folder, name), 'The share')));
-  return [...groupBy(all, ({ argv, shard }) => JSON.stringify([argv, shard.count])).values()].map(([...shares]) => {
+  const runs = [...groupBy(all, ({ argv, shard }) => JSON.stringify([argv, shard.count])).values()].map(([...shares]) => {
     const [first] = shares.sort((a, b) => a.shard.index - b.shard.index);
-    const { count } = first.shard;
+    const [{ count }, command] = [first.shard, shellLine(first.argv)];
     const missing = Array.from({ length: count }, (_, i) => i + 1).filter((i) => !shares.some(({ shard }) => shard.index === i));
-    if (missing.length > 0) throw usageError(`${folder} lacks share ${missing.join(', ')} of ${count} of: ${shellLine(first.argv)}`);
+    if (missing.length > 0) {
+      const others = shares.length < all.length ? '; its other shares have another command line or number of shards' : '';
+      throw usageError(`${folder} lacks share ${missing.join(', ')} of ${count} of: ${command}${others}`);
+    }
+    const extra = shares.find(({ shard }, i) => shard.index !== i + 1 || i >= count);
+    if (extra !== undefined) throw usageError(`${folder} has one share ${extra.shard.index} of ${count} too many of: ${command}`);
     return shares;
   });
+  for (const shares of groupBy(all, ({ argv }) => JSON.stringify(argv)).values()) requireSameInputs(cwd, shares);
+  return runs;
+}
+
+/** A message names at most this many inputs. */
+const MAX_NAMES = 5;
+
+/** @throws TlaError `usage` */
+function requireSameInputs(cwd: string, [first, ...others]: Shares): void {
+  const refuse = (why: string, names: readonly string[]): void => {
+    const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+    if (names.length > 0)
+      throw usageError(`The shares of "${shellLine(first.argv)}" ${why}: ${names.slice(0, MAX_NAMES).join(', ')}${more}. Run them again`);
+  };
+  const title = ({ shard }: SavedShare): string => `${shard.index}/${shard.count}`;
+  for (const other of others)
+    refuse(
+      `do not fit together, because ${title(first)} and ${title(other)} saw different inputs`,
+      differingInputs(first.seen, other.seen),
+    );
+  refuse('are out of date, because files in this folder have changed', changedSince(cwd, first.seen));
 }
 
 function namesIn(cwd: string, folder: string): readonly string[] {
@@ -110,25 +153,16 @@ function keptIn(file: string, text: string): SavedShare {
   } catch {
     throw usageError(`${file} is not a share of a run: it is not JSON`);
   }
-  const { format, argv, shard, found } = kept ?? {};
+  const { format, argv, shard, seen, found } = kept ?? {};
   if (argv === undefined || shard === undefined || found === undefined) throw usageError(`${file} is not a share of a run`);
-  if (format !== FORMAT || kept?.version !== version)
+  if (kept?.version !== version)
     throw usageError(`${file} was written by lockstep ${kept?.version}, but this is ${version}: all machines need the same version`);
-  return { format, version, argv, shard, found };
+  if (format !== FORMAT || seen === undefined)
+    throw usageError(`${file} was written by another build of lockstep, so its inputs cannot be compared: run that shard again`);
+  return { format, version, argv, shard, seen, found };
 }
 
 /** Parses the result in each share. */
 export function foundIn<T>([first, ...others]: Shares): readonly [T, ...T[]] {
   return [fromJson<T>(first.found), ...others.map(({ found }) => fromJson<T>(found))];
-}
-
-/** Like `JSON.stringify`, for data with maps. */
-export function toJson(data: unknown): string {
-  return JSON.stringify(data, (_, value: unknown) => (value instanceof Map ? { map: [...value] } : value));
-}
-
-export function fromJson<T>(text: string): T {
-  return JSON.parse(text, (_, value: { readonly map?: Iterable<readonly [string, unknown]> } | null): unknown =>
-    typeof value === 'object' && Array.isArray(value?.map) && Object.keys(value).length === 1 ? new Map(value.map) : value,
-  );
 }

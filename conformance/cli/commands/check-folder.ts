@@ -1,8 +1,7 @@
 /** `lockstep check FOLDER` checks every configuration below a folder, and compares each result with the expected one. */
 
-import { createHash } from 'node:crypto';
 import { availableParallelism, totalmem } from 'node:os';
-import { basename } from 'node:path';
+import { basename, relative, sep } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
@@ -25,7 +24,7 @@ import { pageStyle } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
-import { keepShare } from '../shared/shards.ts';
+import { beginShare } from '../shared/shards.ts';
 import { about, errorRow, type Job } from './check-folder-job.ts';
 import { judgeVacuity } from './check-folder-vacuity.ts';
 import type { CheckFlags } from './check-task.ts';
@@ -59,12 +58,6 @@ const FOR_THE_RUN: readonly string[] = [
 /** Without a limit, an infinite model would keep the models behind it from ever starting. */
 const DEFAULT_SECONDS = 600;
 
-/** The result of one machine. `digest` identifies the list of models that the machines divided. */
-interface Share {
-  readonly digest: string;
-  readonly run: FolderRun;
-}
-
 /** @returns the exit code @throws TlaError `usage` */
 export async function checkAll(host: Host, folder: string, flags: CheckFlags, command: Command, cache?: ResultCache): Promise<number> {
   const { cwd } = host.io;
@@ -79,6 +72,7 @@ export async function checkAll(host: Host, folder: string, flags: CheckFlags, co
   );
   const jobs = shareOf(wanted, flags.shard).map(jobMaker(cwd, given, command.opts(), flags.cache));
   const threads = given.some(({ long }) => long === '--workers') ? flags.workers : availableParallelism();
+  const keepShare = await beginShare(host, flags.shard, (find) => [find.readByModels(cwd, wanted, flags.library)]);
   const checked = await runJobs(host, jobs, threads, flags);
   for (const { notCached } of checked) if (notCached !== undefined) cache?.note(notCached);
   const rows = sorted([...checked, ...shareOf(unusable, flags.shard).map(({ config, error }) => errorRow(config, error))]);
@@ -92,21 +86,20 @@ export async function checkAll(host: Host, folder: string, flags: CheckFlags, co
     command: shellLine(host.argv),
   };
   if (flags.shard === undefined) return printRun(host, run, flags);
-  const all = [...wanted, ...unusable].map(({ config }) => config.replaceAll('\\', '/'));
-  keepShare(host, flags.shard, { digest: createHash('sha256').update(JSON.stringify(all)).digest('hex'), run } satisfies Share);
+  const all = [...wanted, ...unusable];
+  // A manifest decides the order of the models, and the counts that they must have.
+  const items = all.map((one) => [relative(folder, one.config).split(sep), 'counts' in one && [one.counts, one.expectation]]);
+  keepShare(run, { of: 'configurations', items });
   const share = `${flags.shard.index} of ${flags.shard.count}`;
   return printRun(host, all.length === 0 ? run : { ...run, share }, flags);
 }
 
-/** Reports the shares of several machines as one run. @throws TlaError `usage` */
+/** Reports the shares of several machines as one run. */
 export function mergeFolder(host: Host, shares: Shares, flags: JsonFlag): number {
-  const found = foundIn<Share>(shares);
-  const [first] = found;
-  if (found.some(({ digest }) => digest !== first.digest))
-    throw usageError(`The shares of "${shellLine(host.argv)}" do not fit together, because the machines found different configurations`);
-  const rows = sorted(found.flatMap(({ run }) => run.rows));
-  const seconds = Math.max(...found.map(({ run }) => run.seconds));
-  return printRun(host, { ...first.run, rows, seconds, command: shellLine(host.argv) }, flags);
+  const found = foundIn<FolderRun>(shares);
+  const rows = sorted(found.flatMap((run) => run.rows));
+  const seconds = Math.max(...found.map((run) => run.seconds));
+  return printRun(host, { ...found[0], rows, seconds, command: shellLine(host.argv) }, flags);
 }
 
 function refuseForFolder(cwd: string, folder: string, given: readonly Option[], { engine, library = [] }: CheckFlags): void {

@@ -45,7 +45,7 @@ import {
 } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
-import { keepShare, shardOption } from '../shared/shards.ts';
+import { beginShare, type KeepShare, shardOption } from '../shared/shards.ts';
 import { withInnerNames } from './check-names.ts';
 import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task, TLC_PORT, taskInputs } from './check-task.ts';
 import { refuseTlcOptions } from './tlc-options.ts';
@@ -189,6 +189,8 @@ async function check(host: Host, spec: string, given: CheckFlags, cache: ResultC
     // The code for TLC and Apalache is only loaded when it is needed.
     task = own ? await embeddedTask(host, spec, flags) : await (await import('./check-external.ts')).externalTask(host, spec, flags);
     for (const warning of task.warnings ?? []) io.err(`Warning: ${warning}\n`);
+    const models = [{ spec, config: flags.config }];
+    const keepShare = await beginShare(host, flags.shard, (find) => [find.readByModels(io.cwd, models, flags.library)]);
     const entry = cache?.entry<Answer>('check', ...taskInputs(io.cwd, task), ...whyNotCached(given));
     let hasPrinted = false;
     const answer = entry?.found ?? (await ask(host, task, flags, () => (hasPrinted = true)));
@@ -196,7 +198,7 @@ async function check(host: Host, spec: string, given: CheckFlags, cache: ResultC
     else if (answer.verdict === 'ok' && answer.cached !== true) entry?.keep(answer);
     // If the embedded engine fails before the search starts, that is an error of the command.
     if (own && answer.search === undefined && answer.error !== undefined) throw answer.error;
-    return printAnswer(host, task, answer, flags, await explorerOf(task, answer, flags, explorer));
+    return printAnswer(host, task, answer, flags, await explorerOf(task, answer, flags, explorer), keepShare);
   } catch (error) {
     if (error instanceof TlaError && stackOverflow(error.cause)) io.overflowed?.();
     if (error instanceof EngineFailure && own) throw error.cause;
@@ -303,7 +305,7 @@ async function explorerOf(
 }
 
 /** Prints the answer in all requested forms. @returns the exit code */
-function printAnswer(host: Host, task: Task, found: Answer, flags: CheckFlags, explorer: string | undefined): number {
+function printAnswer(host: Host, task: Task, found: Answer, flags: CheckFlags, explorer: string | undefined, keepShare: KeepShare): number {
   const { io } = host;
   const { engine, subject, command } = task;
   const coverageRequired = demandOf(flags);
@@ -320,7 +322,7 @@ function printAnswer(host: Host, task: Task, found: Answer, flags: CheckFlags, e
   if (flags.shard !== undefined) {
     const told = (more: Partial<CheckFlags>): string => textOf(host, task, answer, { ...flags, ...more }, notes, explorer);
     const kept: Found = { exit, text: told({ json: false, quiet: exit === EXIT.ok }), document: told({ json: true }), report: report() };
-    keepShare(host, flags.shard, kept);
+    keepShare(kept);
   }
   return exit;
 }

@@ -25,7 +25,7 @@ export function registerMerge(program: Command, host: Host): void {
   program
     .command('merge')
     .description(
-      `Combines the results of a command that several machines ran with --shard. Each machine saves its result in ${SHARDS}, so copy those files into one folder first. The exit code applies to the whole run. A missing shard is an error.`,
+      `Combines the results of a command that several machines ran with --shard. Each machine saves its result in ${SHARDS}, so copy those files into one folder first. The exit code applies to the whole run. It is an error if a shard is missing, or if the shards saw different models, specifications or code.`,
     )
     .argument('[folder]', 'the folder that contains the results of all shards', SHARDS)
     .option('--json', 'print one JSON document for each run on stdout, and everything else on stderr')
@@ -42,6 +42,7 @@ async function merge(host: Host, folder: string, flags: JsonFlag): Promise<numbe
     const teller = MERGERS[argv[0] ?? ''];
     if (teller === undefined) throw usageError(`${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`);
     const code = (await teller(argv))({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
+    for (const input of new Set(shares.flatMap(({ seen }) => seen.unknown))) host.io.err(`Not compared between the shards: ${input}\n`);
     if (exit === EXIT.ok) exit = code;
   }
   const [first, ...others] = reports;

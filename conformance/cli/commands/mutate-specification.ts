@@ -18,7 +18,7 @@ import { type SpecRun, specDocument, specReport, specText } from '../print/spec-
 import { EXIT, type Host } from '../shared/host.ts';
 import { libraryOption, nameList, operatorName, positiveInteger, repeated } from '../shared/options.ts';
 import { seedOption } from '../shared/seed.ts';
-import { keepShare, reportEmptyShare } from '../shared/shards.ts';
+import { beginShare, reportEmptyShare } from '../shared/shards.ts';
 import { isBindingFile } from './mutate-code.ts';
 
 export interface SpecFlags extends Parts, Omit<SpecRequest, 'models'> {
@@ -94,6 +94,10 @@ export async function mutateSpecificationOf(host: Host, argument: string, flags:
   const { files, defaults } = await subjectOf(io.cwd, argument, flags);
   const models: ModelSetup[] = [];
   for (const one of files) models.push(await setupOf(host, one, flags));
+  const keepShare = await beginShare(host, flags.shard, (find) => {
+    const read = find.readByModels(io.cwd, files, flags.library);
+    return [read, { files: read.files.map((file) => file.replace(/\.tla$/, '.survivors.json')), unknown: [] }];
+  });
   const foundOf = (result: SpecResult): Found => ({ ...result, kind: 'specification', seconds: elapsed(), minScore: flags.minScore });
   let latest: { readonly activity: string; readonly soFar: () => SpecResult } | undefined;
   const line = statusLine(io, (left) => {
@@ -113,7 +117,7 @@ export async function mutateSpecificationOf(host: Host, argument: string, flags:
   };
   const watcher = { elapsed, interrupted: () => io.interrupted(), onProgress };
   const found = foundOf(await mutateSpecification({ ...defaults, ...flags, models }, watcher).finally(() => line.end()));
-  if (flags.shard !== undefined) keepShare(host, flags.shard, found);
+  keepShare(found, { of: 'mutants', items: [models.map(({ name }) => name), found.selected] });
   if (flags.shard !== undefined && found.reports.length === 0 && found.stop === undefined) return reportEmptyShare(host, flags.shard);
   return print(host, found, flags);
 }

@@ -5,9 +5,10 @@ import { catalogues, known } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { type MutantReport, type MutationVerdict, overall, StaleMutant, scoreOf } from '../../mutation/index.ts';
 import type { MutationResult, Request, Watcher } from '../../mutation/index-node.ts';
-import { BINDING_FILES, bindingFileIn, hostedExplorer, isInLockstep } from '../../runner/index-node.ts';
+import { BINDING_FILES, bindingFileIn, hostedExplorer, isInLockstep, modelsOf } from '../../runner/index-node.ts';
 import { counted, stopwatch } from '../../support/index.ts';
 import { foundIn, inOrder, lockstepCommand, type Shares, shellLine, withAbortSignal } from '../../support/index-node.ts';
+import { catalogueFor } from '../../workflows/index.ts';
 import { pageStyle } from '../print/layout.ts';
 import { generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
 import { statusLine } from '../print/progress.ts';
@@ -15,7 +16,7 @@ import { cacheOption, withCache } from '../shared/cache.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption, percentage, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
-import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
+import { beginShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 import { isBindingFile, runCode } from './mutate-code.ts';
 import { isSpecification, mergeSpecMutation, mutateSpecificationOf, type SpecFlags, specificationOptions } from './mutate-specification.ts';
 
@@ -125,9 +126,15 @@ async function mutateCode(host: Host, protocol: string, flags: MutateFlags, cach
   const kind = kindOf(flags, isBindingFile(protocol));
   // A wrong setting is reported now, because it would otherwise look like a failure of a mutant.
   hostedExplorer(host.io.cwd);
+  const { cwd } = host.io;
+  const keepShare = await beginShare(host, flags.shard, async (find) => {
+    if (!isBindingFile(protocol)) return [];
+    const catalogue = await catalogueFor(protocol, cwd);
+    return [await find.readByCode(cwd, protocol), ...find.readByBindings(cwd, catalogue, modelsOf(catalogue))];
+  });
   const result = await run(host, kind, { ...flags, catalogues, known, protocol, cache }, flags);
   const found: Found = { ...result, minScore: flags.minScore, isInterrupted: host.io.interrupted() };
-  if (flags.shard !== undefined) keepShare(host, flags.shard, found);
+  keepShare(found, { of: 'mutants', items: found.selected ?? [] });
   if (flags.shard !== undefined && found.reports.length === 0 && !host.io.interrupted()) return reportEmptyShare(host, flags.shard);
   return printResult(host, found, flags);
 }

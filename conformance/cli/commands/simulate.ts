@@ -33,7 +33,7 @@ import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
-import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
+import { beginShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 
 interface Flags {
   readonly seeds?: number;
@@ -138,6 +138,9 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const logs: LogOptions = { validate: flags.validate, ...(flags.trace === undefined ? {} : { folder: resolve(io.cwd, flags.trace) }) };
   const seeds = flags.seeds ?? (flags.seed === undefined ? SEEDS : 1);
   const jobs = jobsOf(firsts, seeds, logs, flags.shard);
+  const keepShare = await beginShare(host, flags.shard, async (find) =>
+    machine === undefined ? [] : [await find.readByCode(io.cwd, machine)],
+  );
   const total = sumOf(jobs, (job) => job.seeds);
   const seconds = stopwatch();
   const tallies = new Map<string, Tally>(firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]));
@@ -159,7 +162,7 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   };
   const complete = await simulateAll(jobs, flags.workers ?? availableParallelism(), onTally, () => io.interrupted()).finally(line.end);
   const result = resultOf(complete, await storyOf(firsts, [...tallies.values()], flags.minimize === true));
-  if (flags.shard !== undefined) keepShare(host, flags.shard, result);
+  keepShare(result);
   return flags.shard !== undefined && total === 0 ? reportEmptyShare(host, flags.shard) : printResult(host, result, flags);
 }
 

@@ -2,7 +2,7 @@
 
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
-import { SHARDS, type Shard, type Shares, shellLine, writeShare } from '../../support/index-node.ts';
+import { type Read, SHARDS, type Shard, type Shares, seenIn, shellLine, withList, writeShare } from '../../support/index-node.ts';
 import { EXIT, type Host } from './host.ts';
 
 /** The command that repeats a merged run. A random run needs the same number of shards, because the seeds depend on it. */
@@ -21,9 +21,19 @@ export function reportEmptyShare(host: Host, { index, count }: Shard): number {
   return EXIT.ok;
 }
 
-/** Saves this machine's result for `lockstep merge`. @throws TlaError `usage` if the file cannot be written */
-export function keepShare({ io, argv }: Host, shard: Shard, found: unknown): void {
-  io.err(`Share ${shard.index} of ${shard.count} is in ${writeShare(io.cwd, argv, shard, found)}\n`);
+/** Saves this machine's result for `lockstep merge`. The list is what the shards have divided, if the options do not determine it. */
+export type KeepShare = (found: unknown, list?: { readonly of: string; readonly items: readonly unknown[] }) => void;
+
+type Inputs = (find: typeof import('./shard-inputs.ts')) => Promise<readonly Read[]> | readonly Read[];
+
+/** Records the inputs of a shard. Call it before the run. Without a shard, the result does nothing. */
+export async function beginShare({ io, argv }: Host, shard: Shard | undefined, inputs: Inputs): Promise<KeepShare> {
+  if (shard === undefined) return () => {};
+  const seen = seenIn(io.cwd, await inputs(await import('./shard-inputs.ts')));
+  return (found, list) => {
+    const file = writeShare(io.cwd, argv, shard, list === undefined ? seen : withList(seen, list.of, list.items), found);
+    io.err(`Share ${shard.index} of ${shard.count} is in ${file}\n`);
+  };
 }
 
 export function shardOption(

@@ -37,6 +37,8 @@ export interface MutationResult {
   readonly reports: readonly MutantReport[];
   /** For each catalogue, its generated mutants and the ones in functions that no model runs. */
   readonly generated: readonly { readonly all: readonly GeneratedMutant[]; readonly elsewhere: readonly GeneratedMutant[] }[];
+  /** The ids of the generated mutants of all shards. */
+  readonly selected?: readonly string[];
   /** Names the code that could not be mutated. */
   readonly notes?: readonly string[];
   readonly places: readonly (readonly [id: string, place: { readonly file: string; readonly line: number }])[];
@@ -61,13 +63,12 @@ export function cataloguesOf({ catalogues, protocol = 'all' }: Pick<Request, 'ca
   return chosen;
 }
 
-/** Applies `--only`, `--since` and `--shard`. */
-function chosenOf(all: readonly GeneratedMutant[], { only, since, shard }: Request, root: string): ReadonlySet<GeneratedMutant> {
+/** Applies `--only` and `--since`. */
+function chosenOf(all: readonly GeneratedMutant[], { only, since }: Request, root: string): readonly GeneratedMutant[] {
   const unknown = only?.filter((id) => !all.some((one) => one.id === id)) ?? [];
   if (unknown.length > 0) throw usageError(`No mutant ${unknown.join(', ')} can be generated from the current code`);
   const changed = since === undefined ? undefined : changedLines(root, since);
-  const wanted = all.filter(({ id, file, line, lastLine }) => (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true));
-  return new Set(shareOf(wanted, shard));
+  return all.filter(({ id, file, line, lastLine }) => (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true));
 }
 
 /**
@@ -144,7 +145,8 @@ export async function runGenerated(targets: readonly Target[], request: Request,
     made.push({ ...target, generated: { ...generated, mutants: withReasons(generated.mutants, target.known) } });
   }
   const all = made.flatMap(({ generated }) => generated.mutants);
-  const chosen = chosenOf(all, request, root);
+  const wanted = chosenOf(all, request, root);
+  const chosen = new Set(shareOf(wanted, request.shard));
   watcher.onSelected(chosen.size);
   const reports: MutantReport[] = [];
   const surveyed: MutationResult['generated'][number][] = [];
@@ -170,7 +172,7 @@ export async function runGenerated(targets: readonly Target[], request: Request,
     chosen.size > 0 || request.shard !== undefined
       ? []
       : [`No kind of mutant applies to the ${request.since === undefined ? 'code' : `code that changed since ${request.since}`}.`];
-  return { reports, generated: surveyed, notes, places };
+  return { reports, generated: surveyed, notes, places, selected: wanted.map(({ id }) => id) };
 }
 
 /** The lines that the reported bugs of a catalogue change. */

@@ -32,6 +32,8 @@ export interface SpecRequest {
 /** The result of a run, or of a part of it. It is plain data. */
 export interface SpecResult {
   readonly mutants: readonly SpecMutant[];
+  /** The ids of the mutants of all shards. */
+  readonly selected?: readonly string[];
   /** In the order of `mutants`. */
   readonly reports: readonly SpecReport[];
   readonly models: readonly { readonly name: string; readonly distinct: number; readonly bounds: string }[];
@@ -104,6 +106,7 @@ export async function mutateSpecification(request: SpecRequest, watcher: SpecWat
   );
   const resultOf = (stop: SpecResult['stop']): SpecResult => ({
     mutants,
+    selected: wanted.map(({ id }) => id),
     reports: mutants.map((mutant) => ({ ...(reports.get(mutant.id) ?? undecided(mutant)), reason: known.reasons.get(mutant.id) })),
     models: loaded.map(({ setup, model }, i) => ({ name: setup.name, distinct: models[i]?.distinct ?? 0, bounds: boundsText(model) })),
     properties: [...new Set(loaded.flatMap(({ model }) => propertiesOf(model)))],

@@ -217,7 +217,7 @@ describe('lockstep check FOLDER', () => {
     expect([code, lastLine(out)]).toEqual([20, matching(/^1 of 2 .*; 1 unexpected/)]);
     rmSync(join(folder.path, 'M_bug.cfg'));
     await shard(2);
-    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/found different configurations/) });
+    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/different inputs: the list of configurations/) });
   });
 
   it('checking a folder exits with 21 if it has no model or all its models are skipped', async () => {
