@@ -6,6 +6,7 @@ import { colorsFor, placeAt } from '../runner/index-node.ts';
 import { dropShare, Interrupted, lockstepCommand, outOfMemory, packageOf, type Shard, shellLine } from '../support/index-node.ts';
 import { escaping } from './print/terminal.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
+import { warnOfUnusedOptions } from './shared/no-effect.ts';
 import { type Failure as ReportedFailure, Reporting } from './shared/reporting.ts';
 
 /** Runs a command line (without the program's name). Never throws. @returns the exit code */
@@ -331,5 +332,6 @@ export async function addAllCommands(program: Command, host: Host): Promise<void
 async function add(program: Command, host: Host, { name, summary, load }: Entry): Promise<void> {
   (await load())(program, host);
   const command = program.commands.find((added) => added.name() === name);
+  if (command !== undefined) warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));
   command?.summary(summary).showHelpAfterError(`(${lockstepCommand()} ${name} --help lists its options)`);
 }

@@ -129,7 +129,11 @@ export function registerCheck(program: Command, host: Host): void {
       'check this invariant instead of the configured invariants; repeatable',
       repeated(operatorName('--invariant')),
     )
-    .option('--inv <names>', 'like --invariant, with names separated by commas; Apalache also accepts action invariants', nameList('--inv'))
+    .option(
+      '--inv <names>',
+      'like --invariant, with names separated by commas; Apalache also accepts action invariants',
+      repeated(nameList('--inv')),
+    )
     .option(
       '--property <name>',
       'check this property instead of the configured properties; repeatable',

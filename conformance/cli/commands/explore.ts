@@ -68,7 +68,7 @@ export function registerExplore(program: Command, host: Host): void {
     .option('--next <name>', 'the next-state relation; overrides the configuration')
     .option('--spec <name>', 'a temporal formula, such as Spec, that defines the initial states and the steps')
     .option('--invariant <name>', 'check this invariant instead of the configured invariants; repeatable', repeated(String))
-    .option('--inv <names>', 'like --invariant, with names separated by commas', nameList('--inv'))
+    .option('--inv <names>', 'like --invariant, with names separated by commas', repeated(nameList('--inv')))
     .option('--property <name>', 'check this property instead of the configured properties; repeatable', repeated(String))
     .option('--constant <N=value>', 'set a constant, such as N=3; repeatable', repeated(String))
     .option('--port <port>', 'the port to serve the page on; 0 picks a free port', naturalNumber('--port'), PORT)
@@ -130,8 +130,11 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
   if (story !== undefined && (subject !== undefined || at !== ''))
     throw usageError('--story cannot be combined with a subject or with --at');
   if (subject === undefined) return { link: story === undefined ? '' : storyLink(story, !withoutRule), made: none };
-  if (subjects.every((path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0)))
+  if (subjects.every((path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0))) {
+    const unused = [...SPEC_OPTIONS, 'at' as const].find((option) => flags[option] !== undefined);
+    if (unused !== undefined) host.io.err(`Warning: --${unused} has no effect with trace logs\n`);
     return withSubjectFile(() => logsDocument(cwd, subjects));
+  }
   if (others.length > 0) throw usageError('Name only one protocol or specification; only trace logs (*.ndjson) can be opened together');
   const link = protocolLink(subject, model, mutant);
   // A path only makes sense in a given model.

@@ -133,7 +133,7 @@ export function mergeSpecMutation(host: Host, shares: Shares, style: Style): num
     stop: stops.find(({ k }) => k === 'interrupted') ?? stops[0],
     seconds: Math.max(...all.map(({ seconds }) => seconds)),
   };
-  return print(host, whole, style);
+  return print(host, whole, { ...style, wholeStates: host.argv.includes('--whole-states') });
 }
 
 function verdictOf({ reports, minScore, stop }: Found): MutationVerdict {

@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { foreignFormats, plainTraceSpecifications, traceSpecifications } from '../../bindings/index.ts';
+import { usageError } from '../../checker/index.ts';
 import { type ConfiguredChecks, propertyTitle, type Unexplained, type ValidationResult } from '../../runner/index.ts';
 import {
   type Colors,
@@ -74,6 +75,8 @@ interface ValidateReport extends LogsResult {
 
 async function validate(host: Host, paths: readonly string[], flags: ValidateFlags): Promise<number> {
   const { io } = host;
+  if (flags.from !== undefined && flags.spec !== undefined && flags.from !== flags.spec)
+    throw usageError('--from and --spec both name the specification; give your own module to --from');
   const seconds = stopwatch();
   const explained: number[] = [];
   const line = statusLine(io, () => {
@@ -96,6 +99,7 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
   const isShown = result.verdict === 'unexplained' && flags.spec === undefined && flags.from === undefined;
   const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
   const report = { ...result, events: sumOf(result.groups, (g) => g.events), seconds: seconds(), explorer, command: shellLine(host.argv) };
+  for (const text of new Set(result.groups.flatMap(({ warnings }) => warnings))) io.err(`Warning: ${text}\n`);
   host.report(validateReport(report));
   io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, colorsFor(io.colors)));
   return firstUnexplained(report)?.violated === undefined ? CODES[report.verdict] : EXIT.safety;

@@ -233,6 +233,7 @@ function unread({ models }: Review): readonly string[] {
     .filter((model) => model.unread === undefined && model.leftOut === undefined && !model.complete)
     .map(({ name, states }) => `${name} (${states.toLocaleString('en-US')} states)`);
   return [
+    ...new Set(models.flatMap(({ warnings = [] }) => warnings.map((text) => `Warning: ${text}`))),
     ...lines('Not compared', 'unread'),
     ...lines('Partly compared', 'leftOut'),
     ...lines('Tested, not proved', 'unproved'),
@@ -243,11 +244,13 @@ function unread({ models }: Review): readonly string[] {
 /** The last line, which states the result and its bounds. */
 export function claim(review: Review, colors: Colors = colorsFor(false)): string {
   const { checks, models, notRun } = review;
+  const notChecked = [...new Set(models.flatMap((model) => model.notChecked ?? []))];
   const edited = checks.filter(({ mayWeaken }) => mayWeaken).flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
   return [
     outcomeText(review, colors),
     ...(edited.length === 0 ? [] : [`The checks changed: ${firstFew([...new Set(edited)])}.`]),
     ...(verdictOf(review) === 'changed' && models.some((model) => !model.complete) ? ['The comparison is incomplete.'] : []),
+    ...(notChecked.length === 0 ? [] : [`Not checked (use \`lockstep check\`): ${notChecked.join(', ')}.`]),
     ...(notRun.length === 0 ? [] : [`Not run: ${firstFew(notRun)}.`]),
   ].join(' ');
 }
@@ -361,6 +364,7 @@ export function reviewDocument(review: Review): unknown {
       refuted: model.refuted,
       difference: model.difference === undefined ? null : linked(model.difference),
       violated: model.violated === undefined ? null : linked(model.violated),
+      notChecked: model.notChecked ?? [],
       unread: model.unread ?? null,
       leftOut: model.leftOut ?? null,
       unproved: model.unproved ?? null,

@@ -71,8 +71,10 @@ function integerFrom(least: number, need: string, most: number = Number.MAX_SAFE
 }
 
 /** Collects the values of a repeatable option. */
-export function repeated(read: (text: string) => string): (text: string, before: readonly string[] | undefined) => readonly string[] {
-  return (text, before = []) => [...before, read(text)];
+export function repeated(
+  read: (text: string) => string | readonly string[],
+): (text: string, before: readonly string[] | undefined) => readonly string[] {
+  return (text, before = []) => before.concat(read(text));
 }
 
 export function auditOption(): Option {

@@ -245,8 +245,15 @@ export function readTlcCommand(typed: readonly string[]): TlcCommand {
     if (!word.startsWith('-')) {
       if (spec !== undefined) throw new WrongCommandLine(`Give one specification, not both ${spec} and ${word}`);
       spec = word.replace(/\.tla$/, '');
-    } else if (take !== undefined) draft = { ...draft, ...take(words, draft) };
-    else if (UNSUPPORTED.has(name)) throw new WrongCommandLine(`${word} is not supported: ${UNSUPPORTED.get(name)}`);
+    } else if (take !== undefined) {
+      const taken = take(words, draft);
+      const isReplaced = taken.config !== undefined && (draft.config ?? taken.config) !== taken.config;
+      draft = {
+        ...draft,
+        ...taken,
+        ...(isReplaced && ignoring(draft, `-config ${draft.config} has no effect: only the last -config is used.`)),
+      };
+    } else if (UNSUPPORTED.has(name)) throw new WrongCommandLine(`${word} is not supported: ${UNSUPPORTED.get(name)}`);
     else throw new WrongCommandLine(`Unknown option ${word}`);
   }
   if (spec === undefined) throw new WrongCommandLine('Give the specification to check');

@@ -1,33 +1,34 @@
-/** Lists the keywords of a configuration that a command does not use, so that its result can name them. */
-import type { CfgName, Config } from '../../checker/index.ts';
+/** Lists the parts of a configuration that a command leaves out before it evaluates anything, so that its result can name them. */
+import type { Config } from '../../checker/index.ts';
 
-/** The commands that leave out keywords without listing them through `Properties`. */
-type Command = 'validate';
+type Command = 'validate' | 'replay';
 
-/** A new part of `Config` does not compile until it has a row here. */
-const UNUSED_BY: Readonly<Record<Exclude<keyof Config, 'source'>, readonly [keyword: string, ...Command[]]>> = {
-  specification: ['SPECIFICATION'],
-  init: ['INIT'],
-  next: ['NEXT'],
-  assignments: ['CONSTANT'],
-  replacements: ['CONSTANT'],
-  invariants: ['INVARIANT'],
-  properties: ['PROPERTY'],
-  postconditions: ['POSTCONDITION'],
-  checkDeadlock: ['CHECK_DEADLOCK'],
-  possible: ['_POSSIBLE'],
+type Part = Exclude<keyof Config, 'source'>;
+
+/** The parts that name definitions. */
+type Naming = Exclude<Part, 'assignments' | 'replacements' | 'checkDeadlock'>;
+
+/** A new keyword does not compile until it has a row here. `Properties` lists the properties that a command evaluates or skips. */
+const UNUSED_BY: Readonly<Record<Naming, readonly [title: string, ...Command[]]>> = {
+  specification: ['specification'],
+  init: ['initial predicate'],
+  next: ['next-state relation'],
+  invariants: ['invariant', 'replay'],
+  properties: ['property', 'replay'],
+  postconditions: ['postcondition', 'replay'],
+  possible: ['_POSSIBLE', 'replay'],
   periodic: ['_PERIODIC'],
-  constraints: ['CONSTRAINT', 'validate'],
-  actionConstraints: ['ACTION_CONSTRAINT', 'validate'],
-  symmetry: ['SYMMETRY', 'validate'],
-  view: ['VIEW', 'validate'],
-  alias: ['ALIAS', 'validate'],
+  constraints: ['constraint', 'validate'],
+  actionConstraints: ['action constraint', 'validate'],
+  symmetry: ['symmetry', 'validate'],
+  view: ['view', 'validate'],
+  alias: ['alias', 'validate'],
 };
 
-/** Returns entries such as `CONSTRAINT Small`. */
+/** Returns entries such as `constraint Small`. */
 export function unusedParts(config: Config, command: Command): readonly string[] {
-  const parts: Readonly<Record<string, unknown>> = { ...config };
-  return Object.entries(UNUSED_BY).flatMap(([key, [keyword, ...commands]]) =>
-    commands.includes(command) ? ([parts[key] ?? []].flat() as CfgName[]).map(({ name }) => `${keyword} ${name}`) : [],
-  );
+  return (Object.keys(UNUSED_BY) as Naming[]).flatMap((part) => {
+    const [title, ...commands] = UNUSED_BY[part];
+    return commands.includes(command) ? [config[part] ?? []].flat().map(({ name }) => `${title} ${name}`) : [];
+  });
 }

@@ -23,6 +23,7 @@ import { isLive } from '../adapters/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { toPlain } from '../compare/tla.ts';
 import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
+import { unusedParts } from '../project/keywords.ts';
 import { refuseMisspelledOverrides } from '../project/overrides.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
 import type { Configured } from './model.ts';
@@ -56,7 +57,8 @@ export class Configs {
     const config = this.pathOf(selected.model.config);
     const model = selected.model === this.first.model ? this.base : this.build(this.base.module, this.read(config), new Heap());
     refuseMisspelledOverrides(model, this.read(config).source);
-    return { selected, spec: this.files.spec.path, root: this.files.spec.path, config, model, changes: [], changed: undefined };
+    const unused = unusedParts(this.read(config), 'replay');
+    return { selected, spec: this.files.spec.path, root: this.files.spec.path, config, model, unused, changes: [], changed: undefined };
   }
 
   /** The model of a configuration that the user named. @throws TlaError */
@@ -142,6 +144,7 @@ export class Configs {
       root: this.paths.get(module) ?? spec,
       config,
       model,
+      unused: unusedParts(given, 'replay'),
       changes,
       changed,
     };

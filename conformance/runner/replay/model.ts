@@ -30,6 +30,8 @@ export interface Configured {
   readonly root: string;
   /** The binding's specification with the constants of the configuration. */
   readonly model: Model;
+  /** The configuration's properties, such as `invariant TypeOK`. A replay checks none of them. */
+  readonly unused: readonly string[];
   /** The changes that the configuration makes to the specification, such as `Restart <- RestartForgetsVote`. `model` does not have them. */
   readonly changes: readonly string[];
   /** The specification with these changes, in the same heap. Undefined if there are none, or if its module was not found. */

@@ -72,6 +72,8 @@ export interface GroupReport extends ValidationResult {
   readonly seconds: number;
   /** A note for each skipped line, with the reason. */
   readonly notes: readonly string[];
+  /** Warnings about parts of the configuration that have no effect. */
+  readonly warnings: readonly string[];
 }
 
 /** Validates one group, in this thread or in another one. @throws TlaError */
@@ -91,7 +93,7 @@ export async function work(job: GroupJob, { progress, isStopped }: Omit<JobConte
     progress(() => events);
     return isStopped();
   });
-  return { ...result, group, notes, seconds: (performance.now() - started) / 1000 };
+  return { ...result, group, notes, warnings: specification.model.warnings, seconds: (performance.now() - started) / 1000 };
 }
 
 /** A validator for a single log to which all processes write. */

@@ -47,7 +47,7 @@ export interface UnknownEvent {
 export interface ConfiguredChecks extends PropertySummary {
   /** These do not fail a validation, because a trace module may go beyond the bounds that the specification assumes. */
   readonly falseAssumptions: readonly string[];
-  /** Entries such as `CONSTRAINT Small`. */
+  /** Entries such as `constraint Small`. */
   readonly notApplied: readonly string[];
   /** False if other behaviours may explain the logs too, because of several logs or several steps that match a line. */
   readonly isOnlyBehaviour: boolean;

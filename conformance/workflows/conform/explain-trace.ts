@@ -1,7 +1,7 @@
 /** Explains a replayed trace: the step that is refused, the guards that refuse it, and the constants that may be the cause. */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc, type Model } from '../../checker/index.ts';
+import { formatLoc, type Model, withoutProperties } from '../../checker/index.ts';
 import {
   type Binding,
   type Changes,
@@ -19,6 +19,7 @@ import {
   settingsOf,
   type TraceResult,
   typedAs,
+  uncheckedProperties,
 } from '../../runner/index.ts';
 import {
   guardAt,
@@ -42,7 +43,13 @@ export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: 
   const { selected, spec, model } = on.about;
   const context = { ...run, selected, model };
   const { traces, ...result } = replayed.result;
-  const report = { ...reportOf(selected, spec, model, result), traces: traces.map((one) => oneTrace(context, replayed, one, inFull)) };
+  // Only the configuration lists all properties, because most models are built without them.
+  const { notChecked } = uncheckedProperties({ ...withoutProperties(model), postconditions: [] });
+  const properties = { checked: [], notChecked: [...on.about.unused, ...notChecked] };
+  const report = {
+    ...reportOf(selected, spec, model, { ...result, properties }),
+    traces: traces.map((one) => oneTrace(context, replayed, one, inFull)),
+  };
   const { divergence } = result;
   if (divergence === undefined || !inFull) return report;
   const { kind, code, step, codeState } = divergence;

@@ -94,6 +94,8 @@ export async function compare(
     const report = await runKit(selected.binding.kit, selected, { ...task, audit: asked.audit }, { root: catalogue.root, cwd }, watcher);
     return { reports: [report], trace: undefined, cut: report.result.message === INTERRUPTED };
   }
+  if (walked !== undefined && asked.mode === 'exhaustive' && asked.maxStates !== undefined)
+    watcher.warn(`--max-states has no effect on ${selected.name}, which is checked by random walks`);
   const paths = pathsOf(catalogue, selected, cwd);
   const { model, files } = await loadSpec(cwd, paths.spec, { config: paths.config }, loadSharedModel);
   // Coverage is judged by specification, so a model's own module counts as the one that it extends.

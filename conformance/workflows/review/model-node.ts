@@ -35,6 +35,7 @@ import {
   reportModel,
   Sides,
   titleOf,
+  uncheckedProperties,
 } from '../../runner/index.ts';
 import {
   bindingsIn,
@@ -130,6 +131,10 @@ export interface ModelReview {
   readonly taken: readonly string[];
   /** A property that the new specification violates. It is only checked if the specification's steps, properties or bounds have changed. */
   readonly violated: Violated | undefined;
+  /** The properties that were left to `lockstep check`, if the others were checked. */
+  readonly notChecked?: readonly string[] | undefined;
+  /** Warnings about that check's configuration. */
+  readonly warnings?: readonly string[] | undefined;
   /** The number of states in which the new code and the new specification differ. */
   readonly refuted: number;
   /** The first such difference, unless one of `changes` already shows it. */
@@ -193,9 +198,9 @@ export async function work(job: ModelJob, { progress, isStopped }: JobContext<nu
     const found = { ...nothing, ...(await new Versions(job, ...both, onProgress).compare()) };
     const isChecked = job.compares.checks || found.changes.some(({ side }) => side !== 'code');
     const maxStates = Math.max(MIN_STATE_LIMIT, MAX_GROWTH * found.states);
-    const { violated, unchecked } = isChecked ? await checkProperties(job, after, config, maxStates, onProgress) : {};
+    const { violated, unchecked, ...gaps } = isChecked ? await checkProperties(job, after, config, maxStates, onProgress) : {};
     const leftOut = found.leftOut ?? job.doubt ?? (job.watched && (await sharedInput(job.watched))) ?? unchecked;
-    return { ...found, violated, leftOut, complete: found.complete && leftOut === undefined, seconds: seconds() };
+    return { ...found, ...gaps, violated, leftOut, complete: found.complete && leftOut === undefined, seconds: seconds() };
   } catch (error) {
     if (error instanceof OldVersionError) return unread(`the earlier version does not run: ${error.message}`);
     throw error;
@@ -215,14 +220,18 @@ async function checkProperties(
   config: string,
   maxStates: number,
   onProgress: (states: number) => boolean,
-): Promise<{ readonly violated?: Violated; readonly unchecked?: string }> {
+): Promise<{ readonly violated?: Violated; readonly unchecked?: string } & Pick<ModelReview, 'notChecked' | 'warnings'>> {
   const model = await newModel(job, binding, config);
   const { heap } = model;
   const { verdict, property, trace } = checkModel(
     { ...model, liveness: [], postconditions: [] },
     { checkDeadlock: false, maxStates, onProgress: ({ distinct }) => void onProgress(distinct) },
   );
-  if (verdict === 'ok') return {};
+  if (verdict === 'ok')
+    return {
+      warnings: model.warnings,
+      notChecked: uncheckedProperties({ ...withoutProperties(model), assumes: [], liveness: model.liveness }).notChecked,
+    };
   if (verdict !== 'safety') return { unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check` };
   const path = (trace?.states ?? []).flatMap(({ action }) => (action === undefined ? [] : oneLine(actionText(heap, action))));
   const way = (trace?.states ?? []).map(({ values }) => values);
