@@ -42,7 +42,6 @@ export type {
   LockstepProgress,
   LockstepResult,
   PathStep,
-  PropertySummary,
   Sequence,
   Violation,
 } from './compare/result.ts';

@@ -30,7 +30,7 @@ export {
   readText,
   readTextFile,
 } from './read.ts';
-export { type Read, type Seen, seenIn, withList } from './seen.ts';
+export { type Read, seenIn, withList } from './seen.ts';
 export { dropShare, foundIn, inOrder, randomShare, readShares, SHARDS, type Shard, type Shares, shareOf, writeShare } from './shards.ts';
 export {
   ALONE,
