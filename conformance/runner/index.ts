@@ -36,6 +36,7 @@ export { requireParts, unreadParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
 export { BindingError, suggestion } from './compare/misfit.ts';
 export { type PairCheck, pairCheck } from './compare/pair.ts';
+export { type Entry, invalidBy, type Keyed, Reached, type Sameness, stepHash } from './compare/reached.ts';
 export type {
   ClaimedSequence,
   Divergence,

@@ -38,6 +38,8 @@ export function conformDocument(report: ConformReport): unknown {
       kit,
       choices: result.choices,
       unproved: result.unproved,
+      assumed: result.complete ? result.assumed : undefined,
+      sameness: result.sameness,
       sharedSteps: result.sharedSteps,
       properties: result.properties,
       audit: result.audit,

@@ -260,12 +260,15 @@ function outcomeText(review: Review, colors: Colors): string {
   const compared = models.filter((model) => model.unread === undefined);
   const [states, transitions] = [sumOf(compared, (m) => m.states), sumOf(compared, (m) => m.transitions)];
   const extent = `${counted(compared.length, 'model')}, ${counted(states, 'state')}, ${counted(transitions, 'transition')}`;
+  const sampled = models.some((model) => model.hasAllOrders === false)
+    ? ', and assumes that the order of sets, maps and object keys does not matter, because only a sample of the orders was tried'
+    : '';
   switch (verdictOf(review)) {
     case 'unchanged':
       if (models.length === 0) return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
       if (models.some((model) => model.unproved !== undefined))
         return `${colors.green('UNCHANGED')} No change was found in ${extent}. This is a test, not a proof.`;
-      return `${colors.green('UNCHANGED')} No reachable transition changed: ${extent}. The result holds only within the bounds of these models.`;
+      return `${colors.green('UNCHANGED')} No reachable transition changed: ${extent}. The result holds only within the bounds of these models${sampled}.`;
     case 'changed':
       if (compared.length === 0 && changesOf(review).length === 0) return `${colors.yellow('CHANGED')} No steps were compared.`;
       if (compared.length === 0) return `${colors.yellow('CHANGED')} ${actions(review)}; the code was not compared.`;
@@ -368,6 +371,7 @@ export function reviewDocument(review: Review): unknown {
       unread: model.unread ?? null,
       leftOut: model.leftOut ?? null,
       unproved: model.unproved ?? null,
+      ...(model.hasAllOrders === false && { hasAllOrders: false }),
       seconds: model.seconds,
     })),
     checks,

@@ -32,7 +32,9 @@ function objectToJson(x: object, where: string, depth: number): Json {
   if (Array.isArray(x)) return Array.from(x, part);
   if (x instanceof Map) {
     const entries = Array.from(x, ([key, value]): [Json, Json] => [part(key), part(value)]);
-    return entries.some(([key]) => typeof key === 'object') ? entries : Object.fromEntries(entries);
+    const fields = entries.some(([key]) => typeof key === 'object') ? {} : Object.fromEntries(entries);
+    // As fields, the keys 1 and '1' would be one.
+    return Object.keys(fields).length < entries.length ? entries : fields;
   }
   if (x instanceof Promise) throw new TlaError('config', `${where} contains a promise; await it first`);
   if ('toJSON' in x && typeof x.toJSON === 'function') return part(x.toJSON());

@@ -4,6 +4,7 @@
  */
 import { constantValue, type Heap, K_MODEL, type Model, orUndefined, TlaError } from '../../checker/index.ts';
 import { functionOf, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
+import { firstRepeat, withDuplicate } from '../compare/duplicates.ts';
 import { explicit } from '../compare/tla.ts';
 import { type Fields, isFields, isList, type Json } from './contract.ts';
 
@@ -52,9 +53,9 @@ export class Values {
   }
 
   private fitsSet(items: readonly Json[] | undefined, elements: readonly number[]): boolean {
-    if (items === undefined || items.length < elements.length) return false;
+    if (items === undefined || items.length !== elements.length) return false;
     // Trying the same position first makes sorted lists cheap.
-    if (items.length === elements.length && elements.every((x, i) => this.fits(items[i], x))) return true;
+    if (elements.every((x, i) => this.fits(items[i], x))) return true;
     return (
       elements.every((x) => items.some((item) => this.fits(item, x))) && items.every((item) => elements.some((x) => this.fits(item, x)))
     );
@@ -101,17 +102,18 @@ export class Values {
     const { heap } = this;
     if (like !== undefined && heap.isSet(like)) {
       const elements = this.elements(like);
-      return setOf(
-        heap,
-        items.map((item) => this.toValue(item, elements.find((x) => this.fits(item, x)) ?? elements[0])),
-      );
+      const values = items.map((item) => this.toValue(item, elements.find((x) => this.fits(item, x)) ?? elements[0]));
+      const repeat = firstRepeat(values);
+      return repeat === undefined ? setOf(heap, values) : withDuplicate(heap, values, repeat, 'element');
     }
     const entries = like === undefined ? [] : this.entries(like);
     const [[firstKey, firstValue] = []] = entries;
     const pairs = entries.length === 0 || this.isArray(entries) ? [] : items.filter(isList).filter((item) => item.length === 2);
     if (pairs.length > 0 && pairs.length === items.length) {
-      const found = new Map(pairs.map(([key, value]) => [this.toValue(key, firstKey), this.toValue(value, firstValue)]));
-      if (found.size === pairs.length) return functionOf(heap, found);
+      const found = pairs.map(([key, value]): Entry => [this.toValue(key, firstKey), this.toValue(value, firstValue)]);
+      const keys = found.map(([key]) => key);
+      const repeat = firstRepeat(keys);
+      return repeat === undefined ? functionOf(heap, new Map(found)) : withDuplicate(heap, keys, repeat, 'key');
     }
     const values = items.map((item, i) => this.toValue(item, entries[i]?.[1] ?? firstValue));
     const isFromZero = firstKey !== undefined && scalarOf(this.heap, firstKey) === 0 && this.isArray(entries);

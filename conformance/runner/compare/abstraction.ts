@@ -52,6 +52,8 @@ export interface Parts {
 
 /** The abstraction function of a binding. */
 export class Abstractions<S> implements Parts {
+  /** The state whose variables are being computed. */
+  reading: S | undefined;
   private readonly program: Program;
   private readonly groups: readonly Group<S>[];
   /** For each variable, the position of its value among the parts. */
@@ -109,7 +111,16 @@ export class Abstractions<S> implements Parts {
 
   /** The values of all variables in a state, in the order of the spec. */
   all(state: S): readonly TlaValue[] {
-    return this.values(this.groups.map(({ read }) => ({ values: read.map((f) => f(state)) })));
+    return this.values(this.groups.map(({ read }) => ({ values: this.valuesOf(read, state) })));
+  }
+
+  private valuesOf(read: Group<S>['read'], state: S): readonly TlaValue[] {
+    this.reading = state;
+    try {
+      return read.map((f) => f(state));
+    } finally {
+      this.reading = undefined;
+    }
   }
 
   /** Reports the variables whose functions fail in this state. @param isUnknownToSpec true if the specification has no such state */
@@ -154,7 +165,7 @@ export class Abstractions<S> implements Parts {
 
   private converted({ read, variables }: Group<S>, state: S): PartValue {
     const { terms } = this;
-    const values = read.map((f) => f(state));
+    const values = this.valuesOf(read, state);
     let a = 0;
     let b = 0;
     for (let i = 0; i < values.length; i++) {

@@ -1,9 +1,12 @@
 /**
  * Fingerprints the states of the code, which must be plain data. A fingerprint is a sum over all fields, so it can be updated
  * incrementally: a step rehashes only the fields that it changes. The fingerprints of nested objects are cached by identity.
+ *
+ * The key covers the data. The form covers what else code can see in equal data, above all the order of sets, maps and fields.
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import { usageError } from '../../checker/index.ts';
+import { getOrCompute } from '../../support/index.ts';
 import { hasJson } from './cast.ts';
 import { Recent } from './recent.ts';
 
@@ -46,11 +49,15 @@ class Path {
 /** The number of nested objects whose fingerprints are cached. */
 const CACHE_SIZE = 1 << 17;
 
-/** A fingerprint, as two 32-bit sums. */
+/** A fingerprint: the key and the form, each as two 32-bit sums. */
 export interface CodeKey {
   readonly keyA: number;
   readonly keyB: number;
+  readonly formA: number;
+  readonly formB: number;
 }
+
+const EMPTY: CodeKey = { keyA: 0, keyB: 0, formA: 0, formB: 0 };
 
 /** Type tags, so that values such as the number 1.5 and the string "1.5" get different hashes. */
 const KIND = {
@@ -83,16 +90,31 @@ export class CodeHash {
   private caches = true;
   private a = 0;
   private b = 0;
+  private formA = 0;
+  private formB = 0;
+  /** Numbers the objects that contain more than their key covers. Each has a form of its own. */
+  private readonly opaque: WeakMap<object, number> = new WeakMap();
+  private opaqueCount = 0;
 
   /** The fingerprint of a state. @throws TlaError for data that is not plain (a function, a class instance) */
   of(state: unknown): CodeKey {
-    this.a = 0;
-    this.b = 0;
+    this.start(EMPTY);
     this.add(this.root, state, 1);
-    return { keyA: this.a, keyB: this.b };
+    return this.sums();
   }
 
-  /** The fingerprint of a state as a key for a map or set. */
+  private start({ keyA, keyB, formA, formB }: CodeKey): void {
+    this.a = keyA;
+    this.b = keyB;
+    this.formA = formA;
+    this.formB = formB;
+  }
+
+  private sums(): CodeKey {
+    return { keyA: this.a, keyB: this.b, formA: this.formA, formB: this.formB };
+  }
+
+  /** The key of a state as a string. It ignores the form. */
   keyOf(state: unknown): string {
     const { keyA, keyB } = this.of(state);
     return `${keyA},${keyB}`;
@@ -101,11 +123,20 @@ export class CodeHash {
   /** Computes the fingerprint of `to` incrementally from `key`, the fingerprint of `from`. */
   moved(from: unknown, key: CodeKey, to: unknown): CodeKey {
     if (from === to) return key;
-    if (!isRecord(from) || !isRecord(to)) return this.of(to);
-    this.a = key.keyA;
-    this.b = key.keyB;
-    this.replaceFields(from, to);
-    return { keyA: this.a, keyB: this.b };
+    if (!isRecord(from) || !isRecord(to) || hasJson(to) || hasJson(from)) return this.of(to);
+    const [before, after] = [asRecord(from), asRecord(to)];
+    const names = Object.keys(before);
+    let n = 0;
+    this.start(key);
+    for (const name in after) {
+      if (name !== names[n++]) return this.of(to);
+      if (Object.is(before[name], after[name])) continue;
+      const path = this.root.field(name);
+      this.item(path, before[name], -1);
+      this.item(path, after[name], 1);
+    }
+    const isAlike = n === names.length && Object.getPrototypeOf(from) === Object.getPrototypeOf(to);
+    return isAlike && !hasMoreKeys(to, n) ? this.sums() : this.of(to);
   }
 
   /**
@@ -157,40 +188,15 @@ export class CodeHash {
       this.contents.set(x, key);
     }
     this.put(path, KIND.item, key.keyA, key.keyB, sign);
+    this.form(path, key.formA, key.formB, sign);
   }
 
   /** Computes the fingerprint of a nested value without disturbing the running sums. */
   private nestedKey(x: unknown): CodeKey {
-    const { a, b } = this;
+    const sums = this.sums();
     const key = this.of(x);
-    this.a = a;
-    this.b = b;
+    this.start(sums);
     return key;
-  }
-
-  private replaceFields(from: object, to: object): void {
-    const before = asRecord(from);
-    const after = asRecord(to);
-    let m = 0;
-    let n = 0;
-    for (const name in before) {
-      m += 1;
-      if (!Object.hasOwn(after, name)) this.item(this.root.field(name), before[name], -1);
-    }
-    for (const name in after) {
-      n += 1;
-      const x = before[name];
-      const y = after[name];
-      const existed = x !== undefined || Object.hasOwn(before, name);
-      if (existed && Object.is(x, y)) continue;
-      const path = this.root.field(name);
-      if (existed) this.item(path, x, -1);
-      this.item(path, y, 1);
-    }
-    if (m !== n) {
-      this.leaf(this.root, KIND.object, m, -1);
-      this.leaf(this.root, KIND.object, n, 1);
-    }
   }
 
   /** Like `item`, but hashes an object's contents directly instead of using the cache. */
@@ -201,6 +207,7 @@ export class CodeHash {
       case 'boolean':
         return this.leaf(path, x ? KIND.true : KIND.false, 0, sign);
       case 'number':
+        if (Object.is(x, -0)) this.form(path, KIND.number, KIND.number, sign);
         return Number.isInteger(x) && Math.abs(x) < 2 ** 31
           ? this.leaf(path, KIND.integer, x, sign)
           : this.text(path, KIND.number, String(x), sign);
@@ -216,30 +223,51 @@ export class CodeHash {
   }
 
   private object(path: Path, x: object, sign: 1 | -1): void {
+    const prototype: unknown = Object.getPrototypeOf(x);
+    let isOpaque = true;
     if (Array.isArray(x)) {
       this.leaf(path, KIND.array, x.length, sign);
-      for (let i = 0; i < x.length; i++) this.item(path.item(i), x[i], sign);
-    } else if (x instanceof Map) this.entries(path, KIND.map, [...x], sign);
-    else if (x instanceof Set) this.entries(path, KIND.set, [...x], sign);
-    else if (hasJson(x)) this.add(path, x.toJSON(), sign);
+      for (let i = 0; i < x.length; i++) {
+        this.item(path.item(i), x[i], sign);
+        if (x[i] === undefined && !(i in x)) this.form(path.item(i), KIND.missing, KIND.missing, sign);
+      }
+      // Listing the keys of every array would be slow, so further properties are left to the sample of copies.
+      isOpaque = prototype !== Array.prototype;
+    } else if (x instanceof Map || x instanceof Set) {
+      this.entries(path, x instanceof Map ? KIND.map : KIND.set, [...x], sign);
+      isOpaque = (prototype !== Map.prototype && prototype !== Set.prototype) || hasMoreKeys(x, 0);
+    } else if (hasJson(x)) this.add(path, x.toJSON(), sign);
     else if (isRecord(x)) {
       const fields = asRecord(x);
       let n = 0;
       for (const name in fields) {
         n += 1;
-        this.item(path.field(name), fields[name], sign);
+        const field = path.field(name);
+        this.item(field, fields[name], sign);
+        this.form(field, n << 8, n << 8, sign);
       }
       this.leaf(path, KIND.object, n, sign);
+      if (prototype === null) this.form(path, KIND.null, KIND.null, sign);
+      isOpaque = hasMoreKeys(x, n);
     } else throw usageError('A state of the code contains a class instance, which is not data');
+    if (!isOpaque) return;
+    const number = getOrCompute(this.opaque, x, () => --this.opaqueCount);
+    this.form(path, number, number, sign);
   }
 
-  /** Hashes a map or set. The entries' hashes are summed, so their order does not matter. */
+  /** Hashes a map or set. The entries' keys are summed, so only the form depends on their order. */
   private entries(path: Path, kind: Kind, entries: readonly unknown[], sign: 1 | -1): void {
     this.leaf(path, kind, entries.length, sign);
-    for (const entry of entries) {
-      const { keyA, keyB } = this.nestedKey(entry);
+    entries.forEach((entry, i) => {
+      const { keyA, keyB, formA, formB } = this.nestedKey(entry);
       this.put(path, kind, keyA, keyB, sign);
-    }
+      this.form(path.item(i), mix(keyA, formA), mix(keyB, formB), sign);
+    });
+  }
+
+  private form(path: Path, a: number, b: number, sign: 1 | -1): void {
+    this.formA = (this.formA + sign * mix(path.a, a)) | 0;
+    this.formB = (this.formB + sign * mix(path.b, b)) | 0;
   }
 
   private leaf(path: Path, kind: Kind, n: number, sign: 1 | -1): void {
@@ -271,8 +299,13 @@ function isRecord(x: unknown): x is object {
   return proto === Object.prototype || proto === null;
 }
 
+/** True if an object has symbols or properties that are not enumerable, besides its `count` fields. */
+function hasMoreKeys(x: object, count: number): boolean {
+  return Object.getOwnPropertyNames(x).length !== count || Object.getOwnPropertySymbols(x).length > 0;
+}
+
 /** Mixes two numbers, using the finalizer of MurmurHash3. */
-function mix(h: number, k: number): number {
+export function mix(h: number, k: number): number {
   let x = Math.imul(k ^ (k >>> 15), 0xcc9e2d51);
   x = (Math.imul(h ^ ((x << 15) | (x >>> 17)), 0x1b873593) + 0xe6546b64) | 0;
   x = Math.imul(x ^ h ^ (x >>> 16), 0x85ebca6b);

@@ -1,13 +1,14 @@
 /** The exhaustive check: a breadth-first search over all reachable pairs of a code state and a specification state. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Program, Visited } from '../../checker/index.ts';
+import { type Program, usageError } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
 import { divergenceAfter } from './divergence.ts';
 import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
+import { assumedBy, type Entry, invalidBy, Reached, stepHash, unprovedBy } from './reached.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
-import { type CodeSuccessor, type Pair, type PairPath, pairA, pairB, Sides, STUTTER } from './sides.ts';
+import { type CodeSuccessor, type Pair, type PairPath, Sides, STUTTER } from './sides.ts';
 import { atOnce, type Waiting } from './waiting.ts';
 
 export interface LockstepOptions {
@@ -24,6 +25,8 @@ export interface Around<S, A extends Tagged> {
   readonly successors: readonly CodeSuccessor<S, A>[];
   /** The number of states on the path to the pair. */
   readonly depth: number;
+  /** True if an equal pair has been compared before. */
+  readonly isRepeat?: boolean;
 }
 
 /** Called for each pair at which both sides agree, with a function that returns the path to it. */
@@ -57,17 +60,21 @@ const PROGRESS_EVERY = 512;
 /** A live system learns of this many upcoming states, so that it can run them in batches. */
 const LOOKAHEAD = 256;
 
+/** Hints for a difference in a state that is equal to an earlier one. */
+const OF_FORM =
+  ' (the sides agree in an equal state, so look for a dependence on the order of a set, a map or object keys, or on a hidden field)';
+const OF_COPY = ' (the sides agree in an equal state, so look for a dependence on the identity of an object, or on an outer variable)';
+
 class Exhaustive<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   private readonly options: LockstepOptions;
   private readonly comparison: PairCheck<S, A>;
-  /** The fingerprints of the pairs found so far. */
-  private readonly visited: Visited = new Visited();
+  private readonly reached: Reached<Pair<S>> = new Reached();
   private readonly tally: Tally<S, A>;
-  private current: Pair<S>[] = [];
-  private nextLevel: Pair<S>[] = [];
-  private expanding = -1;
-  private from: S | undefined;
+  private initial: readonly Pair<S>[] = [];
+  private current: readonly Entry<Pair<S>>[] = [];
+  private from: Entry<Pair<S>> | undefined;
+  private expanded = 0;
   private depth = 0;
   private readonly levels: number[] = [];
   private readonly growth: Growth<S, A>;
@@ -82,17 +89,18 @@ class Exhaustive<S, A extends Tagged> {
     this.growth = new Growth(this.sides);
     this.comparison = pairCheck(
       this.sides,
-      (c) => {
-        // A step that changed nothing cannot lead to a new pair.
-        if (c.state !== this.from) this.visit(c);
-      },
-      (pair) => this.visited.find(pairA(pair), pairB(pair)) >= 0,
+      (c) => this.visit(c, c.index),
+      (pair) => this.reached.find(pair) >= 0,
     );
   }
 
-  /** Records a pair, and queues it if it is new. */
-  private visit(pair: Pair<S>): void {
-    if (this.visited.add(pairA(pair), pairB(pair), this.expanding) >= 0) this.nextLevel.push(pair);
+  private visit(pair: Pair<S>, choice: number): void {
+    const { reached, from } = this;
+    // A step that changed nothing cannot lead to a new pair.
+    if (from !== undefined && pair.state === from.node.state) return;
+    const known = reached.find(pair);
+    if (known < 0) reached.add(pair, from, choice);
+    else reached.meet(pair, known, from, choice);
   }
 
   *run(): Waiting<LockstepResult> {
@@ -102,108 +110,117 @@ class Exhaustive<S, A extends Tagged> {
     if (initial === undefined)
       return this.result('incomplete', false, undefined, `the specification has more initial states than the limit of ${limit}`);
     if ('divergence' in initial) return this.result('divergent', false, initial.divergence);
-    for (const pair of initial.pairs) this.visit(pair);
-    this.swap();
-    let first = 0;
-    while (this.current.length > 0) {
+    this.initial = initial.pairs;
+    for (const [i, pair] of initial.pairs.entries()) this.visit(pair, i);
+    for (;;) {
+      const fresh = this.reached.queue.length;
+      this.current = this.reached.nextLevel();
+      if (this.current.length === 0) break;
       this.depth += 1;
-      this.levels.push(this.current.length);
-      const stop = yield* this.level(first);
+      if (fresh > 0) this.levels.push(fresh);
+      const stop = yield* this.level();
       if (stop !== undefined) return stop;
-      first += this.current.length;
-      this.swap();
     }
     if (this.tally.steps === 0) return this.result('incomplete', false, undefined, 'no step was compared');
     const unwritten = [...this.sides.unwritten];
     if (unwritten.length > 0) return this.result('incomplete', false, undefined, `not written yet: ${unwritten.join(', ')}`);
-    return this.result('identical', true);
+    if (this.sides.running !== undefined) return this.result('identical', true);
+    const { sameness } = this.reached;
+    const [invalid, unproved] = [invalidBy(sameness), unprovedBy(sameness)];
+    if (invalid !== undefined) return { ...this.result('incomplete', false, undefined, invalid), sameness };
+    if (unproved !== undefined) return { ...this.result('identical', false), sameness, unproved };
+    return { ...this.result('identical', true), sameness, assumed: assumedBy(sameness) };
   }
 
-  /** Expands one level of the search, and returns a result if the check ends there. `first` is the index of the level's first pair. */
-  private *level(first: number): Waiting<LockstepResult | undefined> {
-    const { comparison, options, visited } = this;
+  /** Expands one level of the search, and returns a result if the check ends there. */
+  private *level(): Waiting<LockstepResult | undefined> {
+    const { options, reached } = this;
     const { running } = this.sides;
     const limit = options.maxStates ?? Infinity;
     let i = 0;
-    for (const pair of this.current) {
-      this.expanding = first + i;
-      this.from = pair.state;
-      if (running?.isPrepared(pair.state) === false) {
-        yield* running.prepare(this.current.slice(i, i + LOOKAHEAD).map(({ state }) => state));
+    for (const entry of this.current) {
+      if (running?.isPrepared(entry.node.state) === false) {
+        yield* running.prepare(this.current.slice(i, i + LOOKAHEAD).map(({ node }) => node.state));
         this.report(i);
       }
-      if (!comparison.compare(pair)) {
-        // A corrupted state has no path.
-        this.sides.purity.verify(pair);
-        return this.result('divergent', false, divergenceAfter(this.sides, pair, this.pairsTo(this.expanding), comparison));
-      }
-      this.tally.transitions += comparison.transitions;
-      this.count(comparison.successors);
-      this.onPair?.(pair, () => this.pairsTo(this.expanding), {
-        sides: this.sides,
-        successors: comparison.successors,
-        depth: this.depth,
-      });
-      if (visited.count > limit) return this.result('incomplete', false, undefined, `the limit of ${limit} states was reached`);
+      const divergence = this.expand(entry);
+      if (divergence !== undefined) return this.result('divergent', false, divergence);
+      if (reached.states > limit) return this.result('incomplete', false, undefined, `the limit of ${limit} states was reached`);
       // An explicit limit already guarantees that the search ends. A live system has limits of its own.
-      if (options.maxStates === undefined && running === undefined && this.growth.isDue(visited.count)) {
-        const endless = this.growth.probe(visited.count, (n) => this.pairsTo(n));
+      if (options.maxStates === undefined && running === undefined && this.growth.isDue(reached.count)) {
+        const endless = this.growth.probe(reached.count, (n) => this.pairsTo(n));
         if (endless !== undefined) return this.result('incomplete', false, undefined, endless);
       }
       i += 1;
-      if ((first + i) % PROGRESS_EVERY === 0) this.report(i);
+      this.expanded += 1;
+      if (this.expanded % PROGRESS_EVERY === 0) this.report(i);
     }
     return undefined;
   }
 
-  /** Counts a pair's steps. Also visits the targets of stuttering steps, because the comparison does not report them. */
-  private count(successors: readonly CodeSuccessor<S, A>[]): void {
-    for (const c of successors) {
-      this.tally.add(c);
-      if (c.label === STUTTER) this.visit(c);
+  /** Compares the sides at one pair. Only the first pair with its key is counted. */
+  private expand(entry: Entry<Pair<S>>): Divergence | undefined {
+    const { comparison, sides, tally } = this;
+    const { node: pair, number, kind } = entry;
+    const isRepeat = kind !== 'first';
+    const guards = isRepeat ? sides.program.guardCounts?.slice() : undefined;
+    this.from = entry;
+    if (!comparison.compare(pair)) {
+      // A corrupted state has no path.
+      sides.purity.verify(pair);
+      const found = divergenceAfter(sides, pair, this.pairsTo(number), comparison);
+      return isRepeat ? { ...found, message: `${found.message}${kind === 'copy' ? OF_COPY : OF_FORM}` } : found;
     }
+    const { successors } = comparison;
+    let steps = 0;
+    for (const c of successors) {
+      steps = (steps + stepHash(c.label, c)) | 0;
+      if (!isRepeat) tally.add(c);
+      // The comparison does not report stuttering steps.
+      if (c.label === STUTTER) this.visit(c, c.index);
+    }
+    if (!isRepeat) tally.transitions += comparison.transitions;
+    if (guards !== undefined) sides.program.guardCounts?.set(guards);
+    if (this.reached.differs(entry, steps) || kind !== 'copy')
+      this.onPair?.(pair, () => this.pairsTo(number), { sides, successors, depth: this.depth, isRepeat });
+    return undefined;
   }
 
   private report(done: number): void {
-    const { visited, tally, depth, current, nextLevel } = this;
+    const { reached, tally, levels, current } = this;
     this.options.onProgress?.({
-      states: visited.count,
+      states: reached.states,
       transitions: tally.transitions,
-      depth,
-      queue: current.length - done + nextLevel.length,
+      depth: levels.length,
+      queue: current.length - done + reached.queue.length,
       seconds: tally.seconds(),
     });
-  }
-
-  private swap(): void {
-    this.current = this.nextLevel;
-    this.nextLevel = [];
   }
 
   private result(verdict: LockstepResult['verdict'], complete: boolean, divergence?: Divergence, message?: string): LockstepResult {
     return this.tally.result({
       verdict,
       complete,
-      states: this.visited.count,
-      depth: this.depth,
+      states: this.reached.states,
+      depth: this.levels.length,
       levels: this.levels,
       divergence,
       message,
     });
   }
 
-  /** Reconstructs the path to a pair by running the code along the recorded fingerprints. */
-  private pairsTo(pair: number): PairPath<S, A> {
-    const { sides, visited } = this;
-    const out: (Pair<S> | CodeSuccessor<S, A>)[] = [];
-    let candidates: readonly Pair<S>[] = sides.code.init().map((s) => sides.pair(s));
-    for (const n of visited.path(pair)) {
-      const hit = candidates.find((c) => pairA(c) === visited.fpA[n] && pairB(c) === visited.fpB[n]);
-      if (hit === undefined) throw new Error('internal: a recorded pair could not be reached again');
-      out.push(hit);
+  /** Reconstructs the path to an entry by running the code along the recorded choices. */
+  private pairsTo(entry: number): PairPath<S, A> {
+    const { sides, reached } = this;
+    const out: Pair<S>[] = [];
+    for (const n of reached.path(entry)) {
+      const from = out.at(-1);
       const successors: CodeSuccessor<S, A>[] = [];
-      sides.codeSuccessors(hit, successors, []);
-      candidates = successors;
+      if (from !== undefined) sides.codeSuccessors(from, successors, []);
+      const hit = (from === undefined ? this.initial : successors)[reached.choiceOf(n)];
+      if (hit === undefined || reached.find(hit) < 0)
+        throw usageError('The code is not deterministic: the same actions led to another state when they were repeated');
+      out.push(hit);
     }
     return out;
   }

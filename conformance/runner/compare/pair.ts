@@ -3,7 +3,7 @@
  * search, random walks and replay differ only in how they choose the pairs.
  */
 
-import { compare, none, type Tagged } from '../../../src/core/index.ts';
+import { none, type Tagged } from '../../../src/core/index.ts';
 import { type Sink, usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import type { OwedStep, SpecStep } from './binding.ts';
@@ -23,7 +23,7 @@ import {
 /** Called for each confirmed step that satisfies the model's constraints. It is not called for stuttering steps. */
 type OnMatch<S, A> = (c: CodeSuccessor<S, A>) => void;
 
-/** Returns true if the search has reached this pair before, so that `OnMatch` would ignore a step to it. */
+/** Returns true if the search has reached this pair before, so that it satisfies the state constraints. */
 type IsKnown<S> = (pair: Pair<S>) => boolean;
 
 /** Checks one pair at a time. There is an implementation for each relation. */
@@ -73,8 +73,8 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
       if (c.matched) continue;
       c.matched = true;
       this.transitions += 1;
-      if (!this.constrained) this.onMatch?.(c);
-      else if (this.isKnown?.(c) !== true) this.pending.push(c);
+      if (!this.constrained || this.isKnown?.(c) === true) this.onMatch?.(c);
+      else this.pending.push(c);
     }
     // The full next state is needed only to report a mismatch or to evaluate constraints.
     return !this.found || this.pending.length > 0;
@@ -379,7 +379,7 @@ function brokenRules<S, A extends Tagged>(
   }
   const isIgnored = (action: A, state: S): boolean => {
     const next = sides.code.next(state, action);
-    return next === undefined || next === state || compare(next, state) === 0;
+    return next === undefined || next === state || sides.hash.keyOf(next) === sides.hash.keyOf(state);
   };
   for (const { in: state, action } of strangers?.(from.state) ?? []) {
     const text = complaint(isIgnored, action, state, state, 'changes something');

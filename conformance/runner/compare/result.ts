@@ -3,6 +3,7 @@ import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
 import type { UntakenChoice } from './choices.ts';
+import type { Sameness } from './reached.ts';
 import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';
 
 /** One state of a path. The values are ids in the model's heap. */
@@ -140,6 +141,10 @@ export interface LockstepResult {
   readonly sharedSteps?: readonly string[];
   /** The reason why a search without a difference is no proof. */
   readonly unproved?: string;
+  /** For pure code, how far the search has tested that equal states behave alike. */
+  readonly sameness?: Sameness;
+  /** What a proof for pure code takes on trust. */
+  readonly assumed?: readonly string[];
   /** What the reference interpreter evaluated again. */
   readonly audit?: AuditSummary;
 }

@@ -18,6 +18,7 @@ import { type Binding, isNotWritten, type Refinement, type Relation, type Runnin
 import { entryOf, type TlaValue } from './cast.ts';
 import { Choices } from './choices.ts';
 import { CodeHash, type CodeKey } from './code-hash.ts';
+import { hasRepeat } from './duplicates.ts';
 import { Claims, codeMisfits, helperMisfits, miscalled, refinementMisfits, variableMisfits } from './fit.ts';
 import { BindingError, type Misfit } from './misfit.ts';
 import { Purity } from './purity.ts';
@@ -52,9 +53,11 @@ export class Pair<S> implements SpecState, CodeKey {
   readonly fpB: number;
   readonly keyA: number;
   readonly keyB: number;
+  readonly formA: number;
+  readonly formB: number;
   private readonly of: Parts;
 
-  constructor(of: Parts, state: S, parts: readonly PartValue[], { keyA, keyB }: CodeKey) {
+  constructor(of: Parts, state: S, parts: readonly PartValue[], { keyA, keyB, formA, formB }: CodeKey) {
     this.of = of;
     this.state = state;
     this.parts = parts;
@@ -62,6 +65,8 @@ export class Pair<S> implements SpecState, CodeKey {
     this.fpB = of.fpB(parts);
     this.keyA = keyA;
     this.keyB = keyB;
+    this.formA = formA;
+    this.formB = formB;
   }
 
   get values(): readonly TlaValue[] {
@@ -76,14 +81,17 @@ export class CodeSuccessor<S, A> extends Pair<S> {
   readonly claim: Label;
   /** A label of the spec, STUTTER, or COMPOSITE. */
   readonly label: number;
+  /** The position among the successors of the same pair. */
+  readonly index: number;
   /** Set once the specification has taken the same step to the same state. */
   matched = false;
 
-  constructor(of: Parts, action: A, claim: Label, state: S, parts: readonly PartValue[], key: CodeKey) {
+  constructor(of: Parts, action: A, claim: Label, state: S, parts: readonly PartValue[], key: CodeKey, index: number) {
     super(of, state, parts, key);
     this.action = action;
     this.claim = claim;
     this.label = claim.label;
+    this.index = index;
   }
 }
 
@@ -183,7 +191,7 @@ export class Sides<S, A extends Tagged> {
   private analysis: Analysis | undefined;
   /** The labels seen so far for each type of action. */
   private readonly labelsOfType: Map<string, Set<number>>;
-  private readonly hash: CodeHash = new CodeHash();
+  readonly hash: CodeHash = new CodeHash();
   private readonly title: string;
   private readonly bound: Claims<S, A>;
 
@@ -198,7 +206,9 @@ export class Sides<S, A extends Tagged> {
     this.choices = this.running && new Choices(program);
     this.newCode = () => this.running?.code ?? binding.code(constant);
     this.code = this.newCode();
-    this.refinement = this.running?.refinement ?? binding.refinement(createTla(model.heap), constant);
+    // The binding may build values before the abstractions exist.
+    const tla = createTla(model.heap, (...repeat) => hasRepeat(this.hash, this.abstractions?.reading, ...repeat));
+    this.refinement = this.running?.refinement ?? binding.refinement(tla, constant);
     this.variables = model.module.variables.map((v) => v.name);
     const missing = [...codeMisfits(this.code), ...refinementMisfits(this.refinement)];
     if (missing.length > 0) throw new BindingError(this.title, missing);
@@ -512,7 +522,10 @@ export class Sides<S, A extends Tagged> {
       // With the relation `refines`, an unknown step is reported later, when the sequence is checked.
       if (label === NO_SUCH_STEP && (this.relation === 'identical' || claim.steps.length === 0))
         mismatches.push({ kind: 'no-such-step', action, text: claim.text });
-      else out.push(new CodeSuccessor<S, A>(this.abstractions, action, claim, state, parts, this.hash.moved(from.state, from, state)));
+      else
+        out.push(
+          new CodeSuccessor<S, A>(this.abstractions, action, claim, state, parts, this.hash.moved(from.state, from, state), out.length),
+        );
     }
     purity.after(from);
   }
@@ -540,4 +553,9 @@ export function pairA(pair: Pair<unknown>): number {
 /** The second half of a pair's fingerprint. */
 export function pairB(pair: Pair<unknown>): number {
   return (pair.fpB + pair.keyB) | 0;
+}
+
+/** A string that two pairs share only if they have the same key and the same form. */
+export function pairKey(pair: Pair<unknown>): string {
+  return `${pairA(pair)},${pairB(pair)},${pair.formA},${pair.formB}`;
 }

@@ -2,6 +2,7 @@
 import { constantValue, type Heap, K_FN, K_REC, K_SEQ, K_SET, type Model, TlaError } from '../../checker/index.ts';
 import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
+import { firstRepeat, type Repeat, withDuplicate } from './duplicates.ts';
 import { Recent } from './recent.ts';
 import { setBuilder } from './set-builder.ts';
 
@@ -14,13 +15,14 @@ export interface Tla {
   readonly bool: (b: boolean) => TlaValue;
   /** A model value, such as a server's name. No model value has an empty name, so `''` gives the empty string. */
   readonly model: (name: string) => TlaValue;
-  readonly set: (elements: readonly TlaValue[]) => TlaValue;
+  /** An array of the state with a repeated element is a difference. To ignore duplicates, pass a `Set`. */
+  readonly set: (elements: readonly TlaValue[] | ReadonlySet<TlaValue>) => TlaValue;
   readonly seq: (elements: readonly TlaValue[]) => TlaValue;
   readonly record: (fields: Readonly<Record<string, TlaValue>>) => TlaValue;
   /** `[k \in keys |-> value(k)]` over model values. */
   readonly fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => TlaValue;
-  /** A function with keys of any kind. */
-  readonly map: (entries: readonly (readonly [TlaValue, TlaValue])[]) => TlaValue;
+  /** A function with keys of any kind. To let a later entry replace an earlier one, pass a `Map`. */
+  readonly map: (entries: readonly (readonly [TlaValue, TlaValue])[] | ReadonlyMap<TlaValue, TlaValue>) => TlaValue;
   /** Memoizes `f` by object identity. This pays off because successive states share their unchanged parts. */
   readonly cached: <T extends object>(f: (x: T) => TlaValue) => (x: T) => TlaValue;
 }
@@ -37,8 +39,15 @@ interface Domain {
   readonly order: readonly number[];
 }
 
+/** Returns true if a repeat in a list of this length is a fault of the code. */
+export type IsFault = (length: number, repeat: Repeat, isKey: boolean) => boolean;
+
 /** Creates the value builder for a heap. */
-export function createTla(heap: Heap): Tla {
+export function createTla(heap: Heap, isFault: IsFault = () => false): Tla {
+  const faulty = (items: readonly number[], distinct: number, what: 'element' | 'key'): number | undefined => {
+    const repeat = distinct < items.length ? firstRepeat(items) : undefined;
+    return repeat !== undefined && isFault(items.length, repeat, what === 'key') ? withDuplicate(heap, items, repeat, what) : undefined;
+  };
   const model = modelValues(heap);
   const set = setBuilder(heap);
   const domainOf = memoized((keys: readonly string[]): Domain => {
@@ -51,11 +60,17 @@ export function createTla(heap: Heap): Tla {
     str: (s) => tlaValue(heap.str(s)),
     bool: (b) => tlaValue(b ? 2 : 0),
     model,
-    set: (elements) => tlaValue(set(elements)),
+    set: (elements) => {
+      const items = 'length' in elements ? elements : [...elements];
+      const value = set(items);
+      return tlaValue(faulty(items, heap.size(value), 'element') ?? value);
+    },
     seq: (elements) => tlaValue(sequenceOf(heap, elements)),
     record: recordBuilder(heap),
     fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => {
       const { domain, order } = domainOf(keys);
+      const wrong = order.length < keys.length ? faulty(keys.map(model), order.length, 'key') : undefined;
+      if (wrong !== undefined) return tlaValue(wrong);
       const values: TlaValue[] = [];
       for (const i of order) {
         const key = keys[i];
@@ -63,7 +78,10 @@ export function createTla(heap: Heap): Tla {
       }
       return tlaValue(heap.fnFrom(domain, pushed(heap, values)));
     },
-    map: (entries) => tlaValue(functionOf(heap, new Map(entries))),
+    map: (entries) => {
+      const [keys, distinct] = [Array.from(entries, ([key]) => key), new Map(entries)];
+      return tlaValue(faulty(keys, distinct.size, 'key') ?? functionOf(heap, distinct));
+    },
     cached: memoized,
   };
 }

@@ -114,7 +114,7 @@ class Walks<S, A extends Tagged> {
     const { sides, visited } = this;
     const { rare = [] } = this.options;
     const steps = [...this.within, ...this.comparison.successors.filter((c) => c.label === STUTTER)];
-    const moving = steps.filter((c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at));
+    const moving = steps.filter((c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at) || c.formA !== at.formA);
     return swarm.choose(
       moving.map((step) => ({
         step,

@@ -12,7 +12,7 @@ import { divergenceOf, pathStep } from '../compare/divergence.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';
 import { type PairCheck, pairCheck } from '../compare/pair.ts';
 import type { Divergence, LockstepResult, PathStep } from '../compare/result.ts';
-import { type CodeSuccessor, callText, type Pair, pairA, pairB, Sides, STUTTER } from '../compare/sides.ts';
+import { type CodeSuccessor, callText, type Pair, pairKey, Sides, STUTTER } from '../compare/sides.ts';
 import { atOnce, type Waiting } from '../compare/waiting.ts';
 import { stateDifferences } from '../report/diff.ts';
 
@@ -518,9 +518,4 @@ class Comparisons<S, A extends Tagged> {
     this.known.set(key, successors);
     this.cachedCount += successors.length;
   }
-}
-
-/** A pair's fingerprint as a map key. */
-function pairKey(pair: Pair<unknown>): string {
-  return `${pairA(pair)},${pairB(pair)}`;
 }

@@ -47,18 +47,17 @@ function ofParts(entries: readonly (readonly [ItfValue, ItfValue])[], json: obje
 
 function ofSets(elements: readonly ItfValue[], items: readonly Json[], path: string): Differences {
   // Looking up the same text first avoids comparing all pairs.
-  const byText = new Map(items.map((item) => [JSON.stringify(item), item]));
-  const unmatched = new Set(byText.values());
+  const byText = new Map(items.map((item, i) => [JSON.stringify(item), i]));
+  const unmatched = new Set(items.keys());
+  const fits = (element: ItfValue, i: number): boolean => differences(element, items[i], '').length === 0;
   const missing = elements.filter((element) => {
-    const fits = (item: Json | undefined): boolean => differences(element, item, '').length === 0;
-    const same = byText.get(JSON.stringify(toJson(element, path)));
-    const match = fits(same) ? same : [...unmatched].find(fits);
-    return match === undefined || !unmatched.delete(match);
+    const same = byText.get(JSON.stringify(toJson(element, path))) ?? -1;
+    return !unmatched.delete(unmatched.has(same) && fits(element, same) ? same : ([...unmatched].find((i) => fits(element, i)) ?? -1));
   });
-  const place = `an element of ${path}`;
+  const placeOf = (i: number): string => `${elements.some((element) => fits(element, i)) ? 'a duplicate' : 'an'} element of ${path}`;
   return [
-    ...missing.flatMap((element) => differences(element, undefined, place)),
-    ...[...unmatched].flatMap((item) => differences(undefined, item, place)),
+    ...missing.flatMap((element) => differences(element, undefined, `an element of ${path}`)),
+    ...[...unmatched].flatMap((i) => differences(undefined, items[i], placeOf(i))),
   ];
 }
 

@@ -49,7 +49,7 @@ export class Inspection<S, A extends Tagged> {
 
   /** The search goes on after a violation, so that it does not hide a difference. */
   visit(at: Agreed<S, A>): void {
-    const isAudited = this.audit !== undefined && this.sample(at, this.audit);
+    const isAudited = this.audit !== undefined && at.isRepeat !== true && this.sample(at, this.audit);
     if (this.properties !== undefined) this.violation ??= this.violationAt(at, this.properties, isAudited);
     if (at.sides.running !== undefined) return;
     this.visits += 1;

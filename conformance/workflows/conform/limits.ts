@@ -21,7 +21,11 @@ export function limitClaims({ models, outside = [], task }: ConformReport): read
   const elsewhere = isSubset ? ['the properties in states that only the specification reaches'] : [];
   return [
     ...liveClaims(models),
-    ...list('Limits', [...new Set(doubts), ...all(({ live }) => live?.limits), ...key], '; '),
+    ...list(
+      'Limits',
+      [...new Set(doubts), ...all(({ live }) => live?.limits), ...key, ...all(({ complete, assumed }) => (complete ? assumed : []))],
+      '; ',
+    ),
     ...some(
       'Results compared as a set, not per choice',
       all(({ sharedSteps }) => sharedSteps),

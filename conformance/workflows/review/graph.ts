@@ -4,26 +4,30 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Heap, initUpTo, type Program, type Sink, Visited } from '../../checker/index.ts';
+import { type Heap, initUpTo, type Program, type Sink } from '../../checker/index.ts';
 import {
   actionText,
   type CodeSuccessor,
   callText,
   createTla,
+  type Entry,
   evaluate,
   explicit,
   finished,
+  invalidBy,
   isNotWritten,
+  type Keyed,
   type Mismatch,
   type Pair,
   type PairCheck,
-  pairA,
-  pairB,
   pairCheck,
+  Reached,
+  type Sameness,
   type Sides,
   type SpecState,
   STUTTER,
   StateCollector,
+  stepHash,
   type TlaValue,
   tlaValue,
   Unfinished,
@@ -52,7 +56,7 @@ export function partsOfStep(step: number): { readonly label: number; readonly to
   return { label: Math.floor(step / RADIX), to: step % RADIX };
 }
 
-/** The explored part of a model. States are numbered in breadth-first order. */
+/** The explored part of a model. States are numbered in breadth-first order, and each form of a state has its own number. */
 export interface Graph {
   /** The variables of each state, as one value of the heap. Code states that map to the same specification state have the same value. */
   readonly states: readonly number[];
@@ -62,21 +66,21 @@ export interface Graph {
   readonly refuted: ReadonlyMap<number, ReadonlySet<number>>;
   /** Returns the numbers of the states on the path from an initial state to state `n`. */
   path(n: number): readonly number[];
+  /** Returns the number of the state before state `n` on that path, or -1. */
+  parent(n: number): number;
   /** The label of the step that first reached each state. */
   readonly via: readonly number[];
   /** True if a state may lack a step only because calls are in progress. */
   readonly hasRaces: boolean;
   /** The reason why a live system could not be explored further. */
   readonly stopped: string | undefined;
+  readonly sameness: Sameness;
+  /** The number of states, not counting their further forms. */
+  readonly count: number;
   readonly initial: number;
   readonly transitions: number;
   readonly depth: number;
   readonly complete: boolean;
-}
-
-/** A state during the search. */
-interface Node {
-  readonly values: readonly number[];
 }
 
 export interface Step<N> {
@@ -87,20 +91,19 @@ export interface Step<N> {
 }
 
 /** The code or the specification of a version, as a transition system. */
-export interface Side<N extends Node> {
+export interface Side<N extends Keyed> {
   /** May stop after more than `limit` different states. */
   initial(limit: number): readonly N[];
   next(from: N): readonly Step<N>[];
   /** Returns a promise if the state at `index` must be prepared before `next`. It may prepare later states too. */
   prepare?(states: readonly N[], index: number): Promise<void> | undefined;
   readonly hasRaces?: boolean;
+  /** True if the bounds depend on the step, and not only on its target. */
+  readonly boundsSteps?: boolean;
   /** Returns whether a state is within the model's bounds. Unless the state is initial, call this right after the `next` that found it. */
   isWithin(to: N, isInitial: boolean): boolean;
   /** The labels of the steps from the last expanded state on which the code and the specification disagree. */
   readonly refuted?: readonly number[];
-  /** `a` and `b` return the two halves of a state's fingerprint. */
-  a(n: N): number;
-  b(n: N): number;
 }
 
 export interface ExploreOptions {
@@ -116,66 +119,69 @@ const PROGRESS_EVERY = 512;
 const BATCH = 64;
 
 /** Returns a function that packs the given variables of a state into one value of the heap. */
-export function identityOf(heap: Heap, variables: readonly number[]): (state: Node) => number {
+export function identityOf(heap: Heap, variables: readonly number[]): (state: Pick<Keyed, 'values'>) => number {
   const { seq } = createTla(heap);
   return ({ values }) => seq(variables.map((v): TlaValue => tlaValue(explicit(heap, values[v] ?? 0))));
 }
 
 /** Explores a side breadth first. */
-export async function explore<N extends Node>(
+export async function explore<N extends Keyed>(
   heap: Heap,
   side: Side<N>,
   { variables, maxStates, onProgress }: ExploreOptions,
 ): Promise<Graph> {
   const identity = identityOf(heap, variables);
-  const visited = new Visited();
+  const reached = new Reached<N>();
   const states: number[] = [];
-  const via: number[] = [];
   const steps: (readonly number[] | undefined)[] = [];
   const refuted = new Map<number, ReadonlySet<number>>();
-  const numbers = new Map<N, number>();
-  let following: N[] = [];
-  /** @returns the number of the state */
-  const visit = (n: N, parent: number, label: number): number => {
-    const number = visited.add(side.a(n), side.b(n), parent);
-    if (number < 0) return visited.find(side.a(n), side.b(n));
-    states.push(identity(n));
-    via.push(label);
-    steps.push(undefined);
-    if (side.isWithin(n, parent < 0)) {
-      numbers.set(n, number);
-      following.push(n);
-    }
-    return number;
+  const outside = new Set<number>();
+  /** @returns the variables of the state */
+  const visit = (to: N, from: Entry<N> | undefined, label: number): number => {
+    let n = reached.find(to);
+    if (n < 0) {
+      const isWithin = side.isWithin(to, from === undefined);
+      n = reached.add(to, from, label, isWithin);
+      states[n] = identity(to);
+      if (!isWithin) outside.add(n);
+    } else if (to.state !== from?.node.state && !outside.has(n) && (side.boundsSteps !== true || side.isWithin(to, from === undefined)))
+      reached.meet(to, n, from, label);
+    return states[n] ?? 0;
   };
-  for (const n of side.initial(maxStates)) visit(n, -1, -1);
-  const initial = visited.count;
+  for (const n of side.initial(maxStates)) visit(n, undefined, -1);
+  const initial = reached.states;
   let [depth, transitions, done] = [0, 0, 0];
   let isOver = initial > maxStates;
-  const expand = (from: N): void => {
-    const n = numbers.get(from) ?? -1;
-    numbers.delete(from);
+  const expand = (from: Entry<N>): void => {
+    const { number: n, kind } = from;
     const found: number[] = [];
-    for (const { label, to, isHidden } of side.next(from)) {
-      const state = states[visit(to, n, label)] ?? 0;
+    let hash = 0;
+    for (const { label, to, isHidden } of side.next(from.node)) {
+      const state = visit(to, from, label);
       if (isHidden !== true) found.push(stepOf(label, state));
+      hash = (hash + stepHash(label, to)) | 0;
     }
-    if (side.refuted !== undefined && side.refuted.length > 0) refuted.set(n, new Set(side.refuted));
-    steps[n] = found.sort((x, y) => x - y);
-    transitions += found.length;
     done += 1;
+    const wrong = side.refuted ?? [];
+    const differs = reached.differs(from, hash + wrong.length);
+    if (kind === 'copy' && !differs) return;
+    if (wrong.length > 0 && (kind === 'first' || differs)) refuted.set(n, new Set(wrong));
+    steps[n] = found.sort((x, y) => x - y);
+    if (kind === 'first') transitions += found.length;
   };
   let stopped: string | undefined;
   try {
-    while (following.length > 0 && !isOver) {
-      const current = following;
-      following = [];
-      depth += 1;
+    while (!isOver) {
+      if (reached.queue.length > 0) depth += 1;
+      const current = reached.nextLevel();
+      if (current.length === 0) break;
+      for (const { number, like } of current) states[number] = states[like] ?? 0;
+      const nodes = current.map(({ node }) => node);
       for (const [i, from] of current.entries()) {
-        const prepared = side.prepare?.(current, i);
+        const prepared = side.prepare?.(nodes, i);
         if (prepared !== undefined) await prepared;
         expand(from);
-        isOver = visited.count > maxStates || ((done % PROGRESS_EVERY === 0 || prepared !== undefined) && !onProgress(visited.count));
+        isOver = reached.states > maxStates || ((done % PROGRESS_EVERY === 0 || prepared !== undefined) && !onProgress(reached.states));
         if (isOver) break;
       }
     }
@@ -183,8 +189,22 @@ export async function explore<N extends Node>(
     if (!(error instanceof Unfinished)) throw error;
     stopped = error.message;
   }
-  const counts = { initial, transitions, depth, complete: !isOver && stopped === undefined };
-  return { states, steps, refuted, path: (n) => visited.path(n), via, hasRaces: side.hasRaces === true, stopped, ...counts };
+  const { sameness } = reached;
+  stopped ??= invalidBy(sameness);
+  const via = states.map((_, n) => reached.choiceOf(n));
+  const counts = { count: reached.states, initial, transitions, depth, complete: !isOver && stopped === undefined };
+  return {
+    states,
+    steps,
+    refuted,
+    path: (n) => reached.path(n),
+    parent: (n) => reached.parentOf(n),
+    via,
+    hasRaces: side.hasRaces === true,
+    stopped,
+    sameness,
+    ...counts,
+  };
 }
 
 /** A step `appeared` if only the new version takes it, `vanished` if only the old one does, and leads `elsewhere` if the targets differ. */
@@ -230,8 +250,6 @@ export function actionOf(label: string): string {
 }
 
 export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comparison {
-  const old = statesOf(before);
-  const now = statesOf(after);
   const changes = new Map<string, { -readonly [K in keyof Change]: Change[K] }>();
   const note = (kind: ChangeKind, example: Example): void => {
     const action = actionOf(labels.texts[example.label] ?? '');
@@ -244,29 +262,50 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
       known.refuted += refuted;
     }
   };
-  for (const [state, numbers] of now) {
-    const others = old.get(state);
-    if (others === undefined) continue;
-    const [from = 0] = numbers;
+  const noted = new Set<number>();
+  const compare = (state: number, others: readonly number[], numbers: readonly number[]): void => {
     const [left, right] = [stepsFrom(before, others), stepsFrom(after, numbers)];
-    if (isSame(left, right)) continue;
+    if (noted.has(state) || isSame(left, right)) return;
+    noted.add(state);
     const [was, is] = [byLabel(left), byLabel(right)];
     for (const label of new Set([...was.keys(), ...is.keys()])) {
       const [x, y] = [was.get(label) ?? [], is.get(label) ?? []];
       if (isSame(x, y)) continue;
       const kind = x.length === 0 ? 'appeared' : y.length === 0 ? 'vanished' : 'elsewhere';
+      const shows = (n: number): boolean => !isSame(distinct(byLabel(after.steps[n] ?? []).get(label) ?? []), x);
+      const from = (after.sameness.formMatters ? numbers.find(shows) : undefined) ?? numbers[0] ?? 0;
       note(kind, { label, from, before: x, after: y });
     }
+  };
+  const compareBy = (oldKeys: readonly number[], newKeys: readonly number[]): void => {
+    const old = expandedBy(before, oldKeys);
+    for (const [key, numbers] of expandedBy(after, newKeys)) {
+      const others = old.get(key);
+      if (others !== undefined) compare(after.states[numbers[0] ?? 0] ?? 0, others, numbers);
+    }
+  };
+  compareBy(before.states, after.states);
+  // Taking the last element of a set instead of the first gives the same steps over all orders, but not after the same path.
+  if (before.sameness.formMatters || after.sameness.formMatters) {
+    const paths = new Labels();
+    compareBy(pathsIn(before, paths), pathsIn(after, paths));
   }
   const [first, second] = [before, after].map(({ states, initial }) => distinct(states.slice(0, initial)));
   const initial = first === undefined || second === undefined || isSame(first, second) ? undefined : { before: first, after: second };
   return { changes: [...changes.values()], initial };
 }
 
-/** Groups the numbers of the expanded states by value, because several code states may map to one specification state. */
-function statesOf({ states, steps }: Graph): ReadonlyMap<number, readonly number[]> {
-  const expanded = [...states.keys()].filter((n) => steps[n] !== undefined);
-  return groupBy(expanded, (n) => states[n] ?? 0);
+/** Groups the numbers of the expanded states, because several code states may map to one specification state. */
+function expandedBy({ steps }: Graph, keys: readonly number[]): ReadonlyMap<number, readonly number[]> {
+  const expanded = [...keys.keys()].filter((n) => steps[n] !== undefined);
+  return groupBy(expanded, (n) => keys[n] ?? 0);
+}
+
+/** Numbers the path to each state, so that equal paths in two graphs have the same number. */
+function pathsIn({ states, via, parent }: Graph, numbering: Labels): readonly number[] {
+  const paths: number[] = [];
+  for (const [n, state] of states.entries()) paths.push(numbering.of(`${paths[parent(n)]} ${via[n]} ${state}`));
+  return paths;
 }
 
 /** Returns all steps from the given states, and a `REFUSED` step for each label that only some of them take. */
@@ -302,6 +341,7 @@ function byLabel(steps: readonly number[]): ReadonlyMap<number, readonly number[
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   refuted: readonly number[] = [];
   readonly hasRaces: boolean;
+  readonly boundsSteps: boolean;
   private readonly sides: Sides<S, A>;
   private readonly labels: Labels;
   private readonly check: PairCheck<S, A> | undefined;
@@ -313,6 +353,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   /** @param isCompared whether each step is also compared with the specification */
   constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean = false) {
     this.hasRaces = hasRaces;
+    this.boundsSteps = sides.running === undefined && sides.program.actionConstraints.length > 0;
     this.sides = sides;
     this.labels = labels;
     this.check = isCompared ? pairCheck(sides) : undefined;
@@ -374,14 +415,6 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     return constraints.every((c) => c.holds());
   }
 
-  a(pair: Pair<S>): number {
-    return pairA(pair);
-  }
-
-  b(pair: Pair<S>): number {
-    return pairB(pair);
-  }
-
   /** Uses the code's own action name if one step of the code may be several steps of the specification. */
   private labelOf(c: CodeSuccessor<S, A>): number {
     if (this.hasRaces && c.claim.steps.length > 1 && !c.matched) return this.labels.of(`A race in ${c.claim.text}`);
@@ -427,14 +460,6 @@ export class SpecSide implements Side<SpecState> {
     if (all.length === 0) return true;
     this.program.assign(to.values);
     return all.every((c) => c.holds());
-  }
-
-  a({ fpA }: SpecState): number {
-    return fpA;
-  }
-
-  b({ fpB }: SpecState): number {
-    return fpB;
   }
 
   private found(generate: (sink: Sink) => void): readonly Step<SpecState>[] {

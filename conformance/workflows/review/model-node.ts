@@ -144,8 +144,10 @@ export interface ModelReview {
   readonly unread: string | undefined;
   /** The reason why a change of the code could not be looked for, or not in all states. */
   readonly leftOut: string | undefined;
-  /** The reason why a live system may have states that the search did not tell apart. */
+  /** The reason why the code may have states that the comparison did not tell apart. */
   readonly unproved: string | undefined;
+  /** False if only a sample of the orders of sets, maps and object keys was explored. */
+  readonly hasAllOrders?: boolean;
 }
 
 /** A violated property, and a shortest path to the violation. */
@@ -354,6 +356,9 @@ const MAX_GROWTH = 5;
 
 const ONLY_NEW = 'the code runs in a child process, so only its new version was compared with the specification, and no mutants were tried';
 
+const ORDER_MATTERS =
+  "the code's steps depend on the order of sets, maps or object keys, and the versions were compared along only some paths";
+
 type GraphPair = readonly [side: ModelChange['side'], before: Graph, after: Graph];
 
 /** Explores two versions of one model. They share a heap, so that equal values have the same id. */
@@ -396,7 +401,7 @@ class Versions {
     const isChildChanged = job.compares.code && [this.before, after].some(({ binding }) => isChild(binding));
     return {
       ...(own && { transitions: own.transitions, depth: own.depth, taken: this.taken(own) }),
-      states: own?.states.length ?? 0,
+      states: own?.count ?? 0,
       complete: own !== undefined && !isChildChanged && !isCut && graphs.every((graph) => graph.complete),
       changes,
       digests: { before: this.digest(pairs.find(([side]) => side !== 'specification')?.[1]), after: this.digest(own) },
@@ -406,7 +411,8 @@ class Versions {
         (isCut ? checked?.message : checked?.live?.pending) ??
         graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
         (isChildChanged ? ONLY_NEW : this.unreported()),
-      unproved: checked?.live?.unproved,
+      unproved: checked?.live?.unproved ?? (graphs.some(({ sameness }) => sameness.formMatters) ? ORDER_MATTERS : undefined),
+      hasAllOrders: graphs.every(({ sameness }) => sameness.hasAllForms),
     };
   }
 
@@ -425,7 +431,7 @@ class Versions {
     const old = await this.specification(this.before).catch(blameOldVersion);
     this.limitBy(old);
     const now = await this.specification(this.after);
-    return { states: now.states.length, changes: this.changesIn(['specification', old, now], false), unread };
+    return { states: now.count, changes: this.changesIn(['specification', old, now], false), unread };
   }
 
   private changesIn(pair: GraphPair, startsApart: boolean): readonly ModelChange[] {
@@ -470,7 +476,7 @@ class Versions {
   }
 
   private limitBy(...old: readonly (Graph | undefined)[]): void {
-    this.limit = Math.min(this.limit, Math.max(MIN_STATE_LIMIT, ...old.map((graph) => MAX_GROWTH * (graph?.states.length ?? 0))));
+    this.limit = Math.min(this.limit, Math.max(MIN_STATE_LIMIT, ...old.map((graph) => MAX_GROWTH * (graph?.count ?? 0))));
   }
 
   private taken({ steps }: Graph): readonly string[] {

@@ -1,0 +1,275 @@
+/**
+ * The states that a breadth-first search has reached. A state is counted once per key, but code can tell equal data apart. So the search
+ * also expands other forms of a state, such as a set in another order, and a sample of mere copies. See ADR 0054.
+ */
+import { Random, Visited } from '../../checker/index.ts';
+import { type CodeKey, mix } from './code-hash.ts';
+import type { SpecState } from './sides.ts';
+
+/** A pair, or a state of the specification alone. */
+export type Keyed = SpecState & Partial<CodeKey> & { readonly state?: unknown };
+
+/** A state to expand. */
+export interface Entry<N> {
+  readonly node: N;
+  /** `first` is the first object with its key. `mirror` and `form` have a new form, and `copy` has a known key and form. */
+  readonly kind: 'first' | 'mirror' | 'form' | 'copy';
+  /** The number of the entry that must behave like this one. */
+  readonly like: number;
+  readonly parent: number;
+  /** Identifies the step from the parent. */
+  readonly choice: number;
+  /** It is -1 until the entry is chosen. */
+  number: number;
+}
+
+/** How far a search has tested that equal states of pure code behave alike. */
+export interface Sameness {
+  /** The number of states that were expanded in a further form. */
+  readonly forms: number;
+  /** False if some reachable forms were not expanded. */
+  readonly hasAllForms: boolean;
+  /** The number of states that were expanded again as another object with the same form. */
+  readonly copies: number;
+  /** True if two forms of a state took different steps. */
+  readonly formMatters: boolean;
+  /** True if a copy of a state took different steps. */
+  readonly copyDiffers: boolean;
+}
+
+/** All forms are expanded while there are at most this many in one level, and in all levels. That covers the orders of seven elements. */
+const ALL_FORMS = { level: 8192, total: 60_000 } as const;
+/** Otherwise each level spends a twelfth of what is left of this budget on random forms. */
+const SAMPLED_FORMS = 16_384;
+/** Beyond the budget, every key still gets this many further forms. */
+const FORMS_PER_KEY = 2;
+/** With this many forms waiting, a key may add only one more, because they take memory. */
+const MAX_WAITING = 1 << 15;
+/** Each level spends an eighth of what is left of this budget on copies, and adds one copy for every `STATES_PER_COPY` states. */
+const COPIES = 1024;
+const STATES_PER_COPY = 128;
+/** Copies are followed for this many levels after the last new state, because a difference may show late. */
+const LAST_LEVELS = 32;
+const LAST_COPIES = 8;
+
+/** The words that are stored for each entry. `FORMS` counts the further forms of a key, and `OFFERED` is the last level to offer one. */
+const [FORM_A, FORM_B, STEPS, CHOICE, FORMS, OFFERED, WORDS] = [0, 1, 2, 3, 4, 5, 6];
+
+/** A uniform sample of the items that it is offered. */
+class Reservoir<T> {
+  readonly items: T[] = [];
+  private offers = 0;
+
+  /** Returns the index at which to store the next item, or -1 to drop it. */
+  place(size: number, random: Random): number {
+    const at = this.offers < size ? this.offers : random.below(this.offers + 1);
+    this.offers += 1;
+    return at < size ? at : -1;
+  }
+}
+
+export class Reached<N extends Keyed> {
+  /** The number of different keys. */
+  states = 0;
+  /** The entries for the next level that have a new key. */
+  queue: Entry<N>[] = [];
+  private readonly visited: Visited = new Visited();
+  private words: Int32Array = new Int32Array(64 * WORDS);
+  /** The seed is fixed, so that a verdict depends only on the code and the specification. */
+  private readonly random: Random = new Random(1);
+  private readonly found: { -readonly [K in keyof Sameness]: Sameness[K] } = {
+    forms: 0,
+    hasAllForms: true,
+    copies: 0,
+    formMatters: false,
+    copyDiffers: false,
+  };
+  private level = 1;
+  private waiting: Entry<N>[] = [];
+  private waitingForms: Visited = new Visited();
+  /** For each key, its last form in the order of the search. If the first form is sorted, this one is reversed. */
+  private mirrors: Map<number, Entry<N>> = new Map();
+  /** The successors of copies are sampled apart from other copies, so that they carry a hidden difference on. */
+  private copies: readonly [Reservoir<Entry<N>>, Reservoir<Entry<N>>] = [new Reservoir(), new Reservoir()];
+  private copiesPerSample: number = COPIES / 16;
+  private readonly left: Record<'forms' | 'copies' | 'levels', number> = { forms: ALL_FORMS.total, copies: COPIES, levels: LAST_LEVELS };
+
+  /** The number of entries. */
+  get count(): number {
+    return this.visited.count;
+  }
+
+  get sameness(): Sameness {
+    return { ...this.found };
+  }
+
+  /** Returns the number of the first entry with this key, or -1. */
+  find(node: N): number {
+    return this.visited.find(keyA(node), keyB(node));
+  }
+
+  /** Records a state with a new key, and returns its number. @param isQueued false if the state is not to be expanded */
+  add(node: N, from: Entry<N> | undefined, choice: number, isQueued: boolean = true): number {
+    const entry: Entry<N> = { node, kind: 'first', like: this.count, parent: from?.number ?? -1, choice, number: -1 };
+    this.record(entry, keyA(node), keyB(node));
+    this.states += 1;
+    if (isQueued) this.queue.push(entry);
+    return entry.number;
+  }
+
+  /** Considers a state for expansion although the entry `first` has the same key. */
+  meet(node: N, first: number, from: Entry<N> | undefined, choice: number): void {
+    if (typeof node.state !== 'object') return;
+    const { words } = this;
+    const at = first * WORDS;
+    const parent = from?.number ?? -1;
+    const same = words[at + FORM_A] === node.formA && words[at + FORM_B] === node.formB ? first : this.findForm(this.visited, node);
+    if (same >= 0) {
+      const sample = this.copies[from?.kind === 'copy' ? 1 : 0];
+      const place = sample.place(this.copiesPerSample, this.random);
+      if (place >= 0) sample.items[place] = { node, kind: 'copy', like: same, parent, choice, number: -1 };
+      return;
+    }
+    const entry: Entry<N> = { node, kind: 'form', like: first, parent, choice, number: -1 };
+    if (from === undefined || from.kind === 'first' || from.kind === 'mirror') this.mirrors.set(first, entry);
+    if (this.findForm(this.waitingForms, node) >= 0) return;
+    if (this.waiting.length >= MAX_WAITING && words[at + OFFERED] === this.level) {
+      this.found.hasAllForms = false;
+      return;
+    }
+    words[at + OFFERED] = this.level;
+    this.waitingForms.add(formA(node), formB(node), -1);
+    this.waiting.push(entry);
+  }
+
+  /** Returns the entries to expand next. Each comes after the entry that it must behave like. */
+  nextLevel(): readonly Entry<N>[] {
+    const { queue, left } = this;
+    const forms = this.chosenForms();
+    const copies = this.copies.flatMap(({ items }) => items);
+    for (const copy of copies) this.record(copy, mix(formA(copy.node), this.count), mix(formB(copy.node), ~this.count));
+    this.found.forms += forms.length;
+    this.found.copies += copies.length;
+    left.copies = Math.max(0, left.copies - copies.length);
+    left.levels = queue.length > 0 ? LAST_LEVELS : left.levels - 1;
+    const wanted = queue.length > 0 ? left.copies / 8 + queue.length / STATES_PER_COPY : left.levels > 0 ? LAST_COPIES : 0;
+    this.copiesPerSample = Math.ceil(wanted / 2);
+    this.copies = [new Reservoir(), new Reservoir()];
+    this.queue = [];
+    this.level += 1;
+    return queue.concat(forms, copies);
+  }
+
+  private chosenForms(): readonly Entry<N>[] {
+    const { waiting, mirrors, left, found, random } = this;
+    if (waiting.length === 0) return [];
+    const takesAll = found.hasAllForms && waiting.length <= Math.min(ALL_FORMS.level, left.forms);
+    if (!takesAll) left.forms = Math.min(left.forms, SAMPLED_FORMS);
+    const room = takesAll ? waiting.length : Math.floor(left.forms / 12);
+    const reversed = [...mirrors.values()].sort((a, b) => a.like - b.like).map((entry): Entry<N> => ({ ...entry, kind: 'mirror' }));
+    const shuffled = waiting.map((entry) => ({ entry, rank: random.below(2 ** 30) })).sort((a, b) => a.rank - b.rank);
+    const chosen: Entry<N>[] = [];
+    let spent = 0;
+    for (const entry of [...reversed, ...shuffled.map((one) => one.entry)]) {
+      if (this.findForm(this.visited, entry.node) >= 0) continue;
+      const at = entry.like * WORDS + FORMS;
+      const forms = this.words[at] ?? 0;
+      if (forms >= FORMS_PER_KEY && spent >= room) {
+        found.hasAllForms = false;
+        continue;
+      }
+      if (forms >= FORMS_PER_KEY) spent += 1;
+      this.words[at] = forms + 1;
+      this.record(entry, formA(entry.node), formB(entry.node));
+      chosen.push(entry);
+    }
+    left.forms -= spent;
+    this.waiting = [];
+    this.waitingForms = new Visited();
+    this.mirrors = new Map();
+    return chosen;
+  }
+
+  /** Compares an entry's steps with those of the entry that it must behave like. @param steps the sum of their `stepHash` @returns true if they differ */
+  differs({ number, like, kind }: Entry<N>, steps: number): boolean {
+    this.words[number * WORDS + STEPS] = steps;
+    if (this.words[like * WORDS + STEPS] === (steps | 0)) return false;
+    this.found[kind === 'copy' ? 'copyDiffers' : 'formMatters'] = true;
+    return true;
+  }
+
+  /** The numbers of the entries on the path from an initial state to entry `n`. */
+  path(n: number): readonly number[] {
+    return this.visited.path(n);
+  }
+
+  parentOf(n: number): number {
+    return this.visited.parent[n] ?? -1;
+  }
+
+  choiceOf(n: number): number {
+    return this.words[n * WORDS + CHOICE] ?? -1;
+  }
+
+  private findForm(among: Visited, node: N): number {
+    return among.find(formA(node), formB(node));
+  }
+
+  private record(entry: Entry<N>, a: number, b: number): void {
+    entry.number = this.visited.add(a, b, entry.parent);
+    const at = entry.number * WORDS;
+    if (at >= this.words.length) {
+      const larger = new Int32Array(2 * at);
+      larger.set(this.words);
+      this.words = larger;
+    }
+    this.words[at + FORM_A] = entry.node.formA ?? 0;
+    this.words[at + FORM_B] = entry.node.formB ?? 0;
+    this.words[at + CHOICE] = entry.choice;
+  }
+}
+
+/** Hashes a step by its label and the key of its target. */
+export function stepHash(label: number, to: Keyed): number {
+  return mix(keyA(to) + label, keyB(to));
+}
+
+function keyA({ fpA, keyA = 0 }: Keyed): number {
+  return (fpA + keyA) | 0;
+}
+
+function keyB({ fpB, keyB = 0 }: Keyed): number {
+  return (fpB + keyB) | 0;
+}
+
+function formA(node: Keyed): number {
+  return mix(keyA(node), node.formA ?? 0);
+}
+
+function formB(node: Keyed): number {
+  return mix(keyB(node), node.formB ?? 0);
+}
+
+const FORM = 'the order of sets, maps and object keys';
+
+/** The reason why a search that found no difference is no proof. */
+export function unprovedBy({ formMatters, hasAllForms }: Sameness): string | undefined {
+  return formMatters && !hasAllForms
+    ? `the code's steps depend on ${FORM} or on hidden fields, and there are too many orders to try them all`
+    : undefined;
+}
+
+/** The reason why a search is not valid. */
+export function invalidBy({ copyDiffers }: Sameness): string | undefined {
+  return copyDiffers
+    ? 'the code took different steps from two equal states, so it depends on more than their data, such as the identity of an object or an outer variable'
+    : undefined;
+}
+
+/** What a proof takes on trust, as clauses for the verdict. */
+export function assumedBy({ hasAllForms }: Sameness): readonly string[] {
+  return [
+    ...(hasAllForms ? [] : [`the proof assumes that ${FORM} does not matter, because only a sample of the orders was tried`]),
+    'the proof assumes that the code depends only on the data in a state, not on object identity, hidden fields or outer variables',
+  ];
+}
