@@ -28,6 +28,8 @@ export interface Finding {
   readonly states: number;
   readonly violation: Violation | undefined;
   readonly message: string | undefined;
+  /** The reason why a search of pure code that found no difference is no proof. */
+  readonly unproved?: string | undefined;
   /** The states on the path to the difference. Each is a list of variable values in the program's heap. */
   readonly way?: readonly (readonly number[])[];
 }
@@ -72,7 +74,7 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
 /** The finding of a search, before a violated property is looked for. */
 export function findingOf(result: LockstepResult): Finding {
   const { states, depth, message, divergence } = result;
-  const common = { states, violation: undefined };
+  const common = { states, violation: undefined, ...(result.sameness && { unproved: result.unproved }) };
   if (divergence === undefined)
     return { ...common, verdict: hasPassed(result) ? 'identical' : 'incomplete', by: undefined, depth, message };
   const by = `lockstep: ${differenceText(divergence)}`;

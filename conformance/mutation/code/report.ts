@@ -24,6 +24,8 @@ export function reportOf(mutant: Mutant, findings: readonly NamedFinding[], seco
     const message = failure ?? last?.message ?? 'no model was checked';
     return { ...common, verdict: 'incomplete', by: last?.by, message };
   }
+  const unproved = findings.find((f) => f.unproved !== undefined)?.unproved;
+  if (control && unproved !== undefined) return { ...common, verdict: 'incomplete', by: undefined, message: unproved };
   // Only a control counts as equivalent. Any other mutant without a difference is a survivor.
   const verdict = control ? 'equivalent' : 'survived';
   return { ...common, verdict, by: `lockstep: identical (${models.join(', ')})`, message: last.message };

@@ -78,6 +78,7 @@ class Outline {
     if (typeof x === 'string') return JSON.stringify(x);
     if (typeof x === 'bigint') return `${x}n`;
     if (Object.is(x, -0)) return '-0';
+    if (typeof x === 'symbol' && x.description === undefined) return this.unseen(place, 'a symbol without a description', 'Symbol');
     if (x === null || (typeof x !== 'object' && typeof x !== 'function')) return String(x);
     const own = this.unwrap(x);
     if (own !== x) return this.describe(own, place);
@@ -97,8 +98,8 @@ class Outline {
 
   /** Describes what a built-in object contains besides its properties. The order of a set or map counts, because code can see it. */
   private contents(x: object, parent: Place): string {
-    if (Array.isArray(x)) return `[${x.length}]`;
     const name: unknown = Object.getPrototypeOf(x)?.constructor?.name;
+    if (Array.isArray(x)) return `${name === 'Array' ? '' : name}[${x.length}]`;
     if (types.isMap(x) || types.isSet(x)) {
       for (const [key, value] of x.entries()) {
         this.queue.push({ value: key, parent, name: '' });

@@ -4,7 +4,7 @@
  */
 import { constantValue, type Heap, K_MODEL, type Model, orUndefined, TlaError } from '../../checker/index.ts';
 import { functionOf, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
-import { firstRepeat, withDuplicate } from '../compare/duplicates.ts';
+import { withDuplicate } from '../compare/duplicates.ts';
 import { explicit } from '../compare/tla.ts';
 import { type Fields, isFields, isList, type Json } from './contract.ts';
 
@@ -103,8 +103,7 @@ export class Values {
     if (like !== undefined && heap.isSet(like)) {
       const elements = this.elements(like);
       const values = items.map((item) => this.toValue(item, elements.find((x) => this.fits(item, x)) ?? elements[0]));
-      const repeat = firstRepeat(values);
-      return repeat === undefined ? setOf(heap, values) : withDuplicate(heap, values, repeat, 'element');
+      return withDuplicate(heap, values, 'element') ?? setOf(heap, values);
     }
     const entries = like === undefined ? [] : this.entries(like);
     const [[firstKey, firstValue] = []] = entries;
@@ -112,8 +111,7 @@ export class Values {
     if (pairs.length > 0 && pairs.length === items.length) {
       const found = pairs.map(([key, value]): Entry => [this.toValue(key, firstKey), this.toValue(value, firstValue)]);
       const keys = found.map(([key]) => key);
-      const repeat = firstRepeat(keys);
-      return repeat === undefined ? functionOf(heap, new Map(found)) : withDuplicate(heap, keys, repeat, 'key');
+      return withDuplicate(heap, keys, 'key') ?? functionOf(heap, new Map(found));
     }
     const values = items.map((item, i) => this.toValue(item, entries[i]?.[1] ?? firstValue));
     const isFromZero = firstKey !== undefined && scalarOf(this.heap, firstKey) === 0 && this.isArray(entries);

@@ -6,6 +6,7 @@ import type { Program } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import type { Abstraction } from './binding.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
+import type { Duplicates } from './duplicates.ts';
 import { type Misfit, misread, rawProperty } from './misfit.ts';
 import { Recent } from './recent.ts';
 
@@ -52,9 +53,8 @@ export interface Parts {
 
 /** The abstraction function of a binding. */
 export class Abstractions<S> implements Parts {
-  /** The state whose variables are being computed. */
-  reading: S | undefined;
   private readonly program: Program;
+  private readonly duplicates: Duplicates<S>;
   private readonly groups: readonly Group<S>[];
   /** For each variable, the position of its value among the parts. */
   private readonly places: readonly { readonly group: number; readonly index: number }[];
@@ -63,7 +63,8 @@ export class Abstractions<S> implements Parts {
   private readonly terms: Int32Array = new Int32Array(4 << TERM_BITS).fill(-1);
 
   /** @param table must have exactly one entry for each variable of the specification */
-  constructor(program: Program, table: { readonly [name: string]: Abstraction<S> }) {
+  constructor(program: Program, table: { readonly [name: string]: Abstraction<S> }, duplicates: Duplicates<S>) {
+    this.duplicates = duplicates;
     this.program = program;
     const functions = program.model.module.variables.map(({ name }) => table[name]).filter((f) => f !== undefined);
     const parts = new Set(functions.map(partOf));
@@ -111,16 +112,7 @@ export class Abstractions<S> implements Parts {
 
   /** The values of all variables in a state, in the order of the spec. */
   all(state: S): readonly TlaValue[] {
-    return this.values(this.groups.map(({ read }) => ({ values: this.valuesOf(read, state) })));
-  }
-
-  private valuesOf(read: Group<S>['read'], state: S): readonly TlaValue[] {
-    this.reading = state;
-    try {
-      return read.map((f) => f(state));
-    } finally {
-      this.reading = undefined;
-    }
+    return this.values(this.groups.map(({ read }) => ({ values: read.map((f) => this.duplicates.read(f, state)) })));
   }
 
   /** Reports the variables whose functions fail in this state. @param isUnknownToSpec true if the specification has no such state */
@@ -165,7 +157,7 @@ export class Abstractions<S> implements Parts {
 
   private converted({ read, variables }: Group<S>, state: S): PartValue {
     const { terms } = this;
-    const values = this.valuesOf(read, state);
+    const values = read.map((f) => this.duplicates.read(f, state));
     let a = 0;
     let b = 0;
     for (let i = 0; i < values.length; i++) {

@@ -1,37 +1,95 @@
 /** An array with a repeated element is not a set, so it is converted to a value that equals no value of the specification. */
 import type { Heap } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
-import type { CodeHash } from './code-hash.ts';
+import { hasJson, typedAs } from './cast.ts';
 
-/** The positions of two equal items. */
-export type Repeat = readonly [number, number];
-
-export function firstRepeat(items: readonly unknown[]): Repeat | undefined {
-  const seen = new Map<unknown, number>();
-  for (const [i, item] of items.entries()) {
-    const earlier = seen.get(item);
-    if (earlier !== undefined) return [earlier, i];
-    seen.set(item, i);
-  }
-  return undefined;
+/** The value for a list with a duplicate, or undefined if it has none. No specification has a model value with such a name. */
+export function withDuplicate(heap: Heap, items: readonly number[], what: 'element' | 'key'): number | undefined {
+  const duplicate = items[firstRepeat(items)];
+  if (duplicate === undefined) return undefined;
+  const list = truncate(items.map((item) => heap.toText(item)).join(', '), 200);
+  return heap.model(`[${list}] with the duplicate ${what} ${heap.toText(duplicate)}`);
 }
 
-/** The value for a list in which `items[at]` occurs again. No specification has a model value with such a name. */
-export function withDuplicate(heap: Heap, items: readonly number[], [at]: Repeat, what: 'element' | 'key'): number {
-  const list = truncate(items.map((item) => heap.toText(item)).join(', '), 200);
-  return heap.model(`[${list}] with the duplicate ${what} ${heap.toText(items[at] ?? 0)}`);
+/** The index of the first item that equals an earlier one, or -1. */
+function firstRepeat(items: readonly unknown[]): number {
+  const seen = new Set<unknown>();
+  return items.findIndex((item) => seen.size === seen.add(item).size);
 }
 
 /**
- * True if a state contains the list that a repeat comes from. A binding may also build a set from a union or from one field of
- * several records, and those repeats are no fault of the code.
- * @param isKey true if only the keys of the entries are known to be equal
+ * Decides whether the code is to blame for a duplicate in a set of a pure binding. A binding may also build a set from a union, or from
+ * one field of several records. So the code is blamed only if removing a duplicate from its state removes one from the set.
  */
-export function hasRepeat(hash: CodeHash, x: unknown, length: number, repeat: Repeat, isKey: boolean): boolean {
-  if (typeof x !== 'object' || x === null) return false;
-  const isList = Array.isArray(x) || x instanceof Set || x instanceof Map;
-  const items: readonly unknown[] = isList ? [...x] : Object.values(x);
-  const keyAt = (i: number): string => hash.keyOf(items[i]);
-  if (isList && items.length === length && (isKey || keyAt(repeat[0]) === keyAt(repeat[1]))) return true;
-  return items.some((item) => hasRepeat(hash, item, length, repeat, isKey));
+export class Duplicates<S> {
+  private variable: ((s: S) => unknown) | undefined;
+  private state: S | undefined;
+  /** Counts the duplicates while a variable is computed for a changed state. */
+  private count: number | undefined;
+
+  /** Computes a variable. */
+  read<V>(variable: (s: S) => V, state: S): V {
+    this.variable = variable;
+    this.state = state;
+    try {
+      return variable(state);
+    } finally {
+      this.variable = undefined;
+    }
+  }
+
+  /** Call this for each set that is built with `extra` duplicates. */
+  isFault(extra: number): boolean {
+    if (this.count !== undefined) this.count += extra;
+    if (this.count !== undefined || this.variable === undefined) return false;
+    const repeats = repeatsIn(this.state);
+    const all = repeats.length === 0 ? undefined : this.countWithout(undefined);
+    return all !== undefined && repeats.some((repeat) => (this.countWithout(repeat) ?? all) < all);
+  }
+
+  /** Returns undefined if the variable cannot be computed without that item. */
+  private countWithout(repeat: Repeat | undefined): number | undefined {
+    this.count = 0;
+    try {
+      this.variable?.(typedAs(copyWithout(this.state, repeat)));
+      return this.count;
+    } catch {
+      return undefined;
+    } finally {
+      this.count = undefined;
+    }
+  }
+}
+
+/** An item that equals an earlier item of its collection. */
+interface Repeat {
+  readonly list: unknown;
+  readonly index: number;
+}
+
+function isList(x: unknown): x is Iterable<unknown> {
+  return Array.isArray(x) || x instanceof Set || x instanceof Map;
+}
+
+function repeatsIn(state: unknown): readonly Repeat[] {
+  const found: Repeat[] = [];
+  // The text ignores order, because any array may stand for a set.
+  const textOf = (x: unknown): string => {
+    if (typeof x !== 'object' || x === null) return `${typeof x} ${String(x)}`;
+    if (hasJson(x)) return JSON.stringify(x);
+    const items = isList(x) ? Array.from(x, textOf) : Object.entries(x).map(([name, value]) => `${name}: ${textOf(value)}`);
+    const index = firstRepeat(items);
+    if (index >= 0) found.push({ list: x, index });
+    return `[${items.sort()}]`;
+  };
+  textOf(state);
+  return found;
+}
+
+/** The copy is deep, because a binding may have cached its results for the original objects. */
+function copyWithout(x: unknown, repeat: Repeat | undefined): unknown {
+  if (typeof x !== 'object' || x === null || hasJson(x)) return x;
+  if (!isList(x)) return Object.fromEntries(Object.entries(x).map(([name, value]) => [name, copyWithout(value, repeat)]));
+  const items = [...x].filter((_, i) => x !== repeat?.list || i !== repeat.index).map((item) => copyWithout(item, repeat));
+  return x instanceof Map ? new Map(typedAs<[unknown, unknown][]>(items)) : x instanceof Set ? new Set(items) : items;
 }

@@ -174,7 +174,7 @@ class Exhaustive<S, A extends Tagged> {
     const { successors } = comparison;
     let steps = 0;
     for (const c of successors) {
-      steps = (steps + stepHash(c.label, c)) | 0;
+      steps = (steps + stepHash(pair, c.label, c)) | 0;
       if (!isRepeat) tally.add(c);
       // The comparison does not report stuttering steps.
       if (c.label === STUTTER) this.visit(c, c.index);

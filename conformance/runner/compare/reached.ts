@@ -229,9 +229,10 @@ export class Reached<N extends Keyed> {
   }
 }
 
-/** Hashes a step by its label and the key of its target. */
-export function stepHash(label: number, to: Keyed): number {
-  return mix(keyA(to) + label, keyB(to));
+/** Hashes a step by its label and the key of its target. A step that changes no data counts as a refusal. */
+export function stepHash(from: Keyed, label: number, to: Keyed): number {
+  const [a, b] = [keyA(to), keyB(to)];
+  return a === keyA(from) && b === keyB(from) ? 0 : mix(a + label, b);
 }
 
 function keyA({ fpA, keyA = 0 }: Keyed): number {

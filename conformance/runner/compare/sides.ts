@@ -18,7 +18,7 @@ import { type Binding, isNotWritten, type Refinement, type Relation, type Runnin
 import { entryOf, type TlaValue } from './cast.ts';
 import { Choices } from './choices.ts';
 import { CodeHash, type CodeKey } from './code-hash.ts';
-import { hasRepeat } from './duplicates.ts';
+import { Duplicates } from './duplicates.ts';
 import { Claims, codeMisfits, helperMisfits, miscalled, refinementMisfits, variableMisfits } from './fit.ts';
 import { BindingError, type Misfit } from './misfit.ts';
 import { Purity } from './purity.ts';
@@ -206,8 +206,8 @@ export class Sides<S, A extends Tagged> {
     this.choices = this.running && new Choices(program);
     this.newCode = () => this.running?.code ?? binding.code(constant);
     this.code = this.newCode();
-    // The binding may build values before the abstractions exist.
-    const tla = createTla(model.heap, (...repeat) => hasRepeat(this.hash, this.abstractions?.reading, ...repeat));
+    const duplicates = new Duplicates<S>();
+    const tla = createTla(model.heap, (extra) => duplicates.isFault(extra));
     this.refinement = this.running?.refinement ?? binding.refinement(tla, constant);
     this.variables = model.module.variables.map((v) => v.name);
     const missing = [...codeMisfits(this.code), ...refinementMisfits(this.refinement)];
@@ -215,7 +215,7 @@ export class Sides<S, A extends Tagged> {
     this.purity = new Purity(this.title, this.code, this.hash);
     this.bound = new Claims(program, this.refinement.actions, binding.refinement);
     this.throwIfAny([...variableMisfits(program, this.refinement.variables), ...helperMisfits(program, this.refinement.helpers ?? {})]);
-    this.abstractions = new Abstractions(program, this.refinement.variables);
+    this.abstractions = new Abstractions(program, this.refinement.variables, duplicates);
     this.relation = binding.relation ?? 'identical';
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
     const instancesOfLabel: number[][] = [];

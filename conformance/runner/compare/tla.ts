@@ -2,7 +2,7 @@
 import { constantValue, type Heap, K_FN, K_REC, K_SEQ, K_SET, type Model, TlaError } from '../../checker/index.ts';
 import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
-import { firstRepeat, type Repeat, withDuplicate } from './duplicates.ts';
+import { withDuplicate } from './duplicates.ts';
 import { Recent } from './recent.ts';
 import { setBuilder } from './set-builder.ts';
 
@@ -21,7 +21,7 @@ export interface Tla {
   readonly record: (fields: Readonly<Record<string, TlaValue>>) => TlaValue;
   /** `[k \in keys |-> value(k)]` over model values. */
   readonly fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => TlaValue;
-  /** A function with keys of any kind. To let a later entry replace an earlier one, pass a `Map`. */
+  /** A function with keys of any kind. A repeated key is a difference. To let a later entry replace an earlier one, pass a `Map`. */
   readonly map: (entries: readonly (readonly [TlaValue, TlaValue])[] | ReadonlyMap<TlaValue, TlaValue>) => TlaValue;
   /** Memoizes `f` by object identity. This pays off because successive states share their unchanged parts. */
   readonly cached: <T extends object>(f: (x: T) => TlaValue) => (x: T) => TlaValue;
@@ -39,15 +39,8 @@ interface Domain {
   readonly order: readonly number[];
 }
 
-/** Returns true if a repeat in a list of this length is a fault of the code. */
-export type IsFault = (length: number, repeat: Repeat, isKey: boolean) => boolean;
-
-/** Creates the value builder for a heap. */
-export function createTla(heap: Heap, isFault: IsFault = () => false): Tla {
-  const faulty = (items: readonly number[], distinct: number, what: 'element' | 'key'): number | undefined => {
-    const repeat = distinct < items.length ? firstRepeat(items) : undefined;
-    return repeat !== undefined && isFault(items.length, repeat, what === 'key') ? withDuplicate(heap, items, repeat, what) : undefined;
-  };
+/** Creates the value builder for a heap. @param isFault returns true if this many duplicates in a set are a fault of the code */
+export function createTla(heap: Heap, isFault: (extra: number) => boolean = () => false): Tla {
   const model = modelValues(heap);
   const set = setBuilder(heap);
   const domainOf = memoized((keys: readonly string[]): Domain => {
@@ -63,13 +56,15 @@ export function createTla(heap: Heap, isFault: IsFault = () => false): Tla {
     set: (elements) => {
       const items = 'length' in elements ? elements : [...elements];
       const value = set(items);
-      return tlaValue(faulty(items, heap.size(value), 'element') ?? value);
+      const extra = items.length - heap.size(value);
+      return tlaValue((extra > 0 && isFault(extra) ? withDuplicate(heap, items, 'element') : undefined) ?? value);
     },
     seq: (elements) => tlaValue(sequenceOf(heap, elements)),
     record: recordBuilder(heap),
     fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => {
       const { domain, order } = domainOf(keys);
-      const wrong = order.length < keys.length ? faulty(keys.map(model), order.length, 'key') : undefined;
+      const extra = keys.length - order.length;
+      const wrong = extra > 0 && isFault(extra) ? withDuplicate(heap, keys.map(model), 'key') : undefined;
       if (wrong !== undefined) return tlaValue(wrong);
       const values: TlaValue[] = [];
       for (const i of order) {
@@ -79,8 +74,8 @@ export function createTla(heap: Heap, isFault: IsFault = () => false): Tla {
       return tlaValue(heap.fnFrom(domain, pushed(heap, values)));
     },
     map: (entries) => {
-      const [keys, distinct] = [Array.from(entries, ([key]) => key), new Map(entries)];
-      return tlaValue(faulty(keys, distinct.size, 'key') ?? functionOf(heap, distinct));
+      const keys = Array.from(entries, ([key]) => key);
+      return tlaValue(withDuplicate(heap, keys, 'key') ?? functionOf(heap, new Map(entries)));
     },
     cached: memoized,
   };

@@ -159,7 +159,7 @@ export async function explore<N extends Keyed>(
     for (const { label, to, isHidden } of side.next(from.node)) {
       const state = visit(to, from, label);
       if (isHidden !== true) found.push(stepOf(label, state));
-      hash = (hash + stepHash(label, to)) | 0;
+      hash = (hash + stepHash(from.node, label, to)) | 0;
     }
     done += 1;
     const wrong = side.refuted ?? [];

@@ -410,7 +410,7 @@ func matches(pattern, value any) bool {
 			return slices.ContainsFunc(options, func(option any) bool { return matches(option, value) })
 		}
 		if members, ok := p["#set"].([]any); ok {
-			return len(members) == 0 && isEmpty(value) || len(members) > 0 && len(members) == len(items) && matchesSet(members, items)
+			return len(members) == 0 && isEmpty(value) || len(members) > 0 && matchesSet(members, items)
 		}
 		fields, _ := value.(map[string]any)
 		return len(p) == 0 && isEmpty(value) || len(p) > 0 && maps.EqualFunc(p, fields, matches)

@@ -297,7 +297,6 @@ def _matches(pattern: Any, value: Any) -> bool:
     if "#set" in pattern:
         return (
             isinstance(value, list)
-            and len(value) == len(pattern["#set"])
             and all(any(_matches(member, item) for item in value) for member in pattern["#set"])
             and all(any(_matches(member, item) for member in pattern["#set"]) for item in value)
         )

@@ -355,8 +355,7 @@ fn matches(pattern: &Value, value: &Value) -> bool {
     }
     match (pattern["#set"].as_array(), pattern, value) {
         (Some(members), _, Value::Array(items)) => {
-            members.len() == items.len()
-                && members.iter().all(|member| items.iter().any(|item| matches(member, item)))
+            members.iter().all(|member| items.iter().any(|item| matches(member, item)))
                 && items.iter().all(|item| members.iter().any(|member| matches(member, item)))
         }
         (Some(members), _, _) => members.is_empty() && is_empty(value),
