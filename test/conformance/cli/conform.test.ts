@@ -115,7 +115,7 @@ describe('conforming code', () => {
     expect(code).toBe(0);
     expect(out).toContain('count/default  identical       5           11      3');
     expect(out.trimEnd().split('\n').at(-1)).toBe(
-      'IDENTICAL Proved for count/default: specification and code take the same steps in all 5 reachable states, 11 transitions. Not checked (use `lockstep check`): deadlock. Audited 5 states. Bounds: Max = 4.',
+      'IDENTICAL Proved for count/default: specification and code take the same steps in all 5 reachable states, 11 transitions. Limits: the proof assumes that the code depends only on the data in a state, not on object identity, hidden fields or outer variables. Not checked (use `lockstep check`): deadlock. Audited 5 states. Bounds: Max = 4.',
     );
   });
 

@@ -69,6 +69,9 @@ function said({ out }: Ran): string {
   return out.replace(/\d+\.\d+ s/g, 'T').replace(/^Repeat: .*$/m, '');
 }
 
+const LIMITS =
+  'Limits: the proof assumes that the code depends only on the data in a state, not on object identity, hidden fields or outer variables. ';
+
 describe('several models', () => {
   test('conform reports models in the order in which the binding file lists them, with one worker or several', async () => {
     const list = "short('a'), one('b', 'Long.cfg'), short('c')";
@@ -200,6 +203,7 @@ describe('a binding that maps one code step to several specification steps', () 
       'IDENTICAL Proved for a/m: specification and code take the same steps in all 5 reachable states, 8 transitions. ' +
         'REFINES Proved for a/step/m: every step of the code is a sequence of steps of the specification, in all 3 reachable states, ' +
         '5 steps of the code. The check is one-way: the binding lists no owed steps, so a skipped step is not detected. ' +
+        LIMITS +
         'Not checked (use `lockstep check`): deadlock. Audited 8 states. a/m: Bounds: Max = 4. a/step/m: Bounds: Max = 4.',
     );
     const { out: json } = await folder.run(['conform', `b${runs}.mjs`, '--model', 'a/step/m', '--json']);
@@ -244,7 +248,9 @@ describe('many models', () => {
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').at(-1)).toBe(
       'IDENTICAL Proved for a (1 model), b (1 model), c (1 model), d (1 model), e (1 model): specification and ' +
-        'code take the same steps in all 25 reachable states, 40 transitions. Not checked (use `lockstep check`): deadlock. ' +
+        'code take the same steps in all 25 reachable states, 40 transitions. ' +
+        LIMITS +
+        'Not checked (use `lockstep check`): deadlock. ' +
         'Audited 25 states. --verbose prints the bounds of each model. To check one model, add --model a/m',
     );
   });

@@ -93,7 +93,7 @@ describe('similar values', () => {
   );
 });
 
-test("a state's hash ignores the order of fields, map entries and set elements, but not of arrays", () => {
+test("a state's key ignores the order of fields, map entries and set elements, but its form does not", () => {
   const hash = new CodeHash();
   const [ab, ba] = [
     {
@@ -111,8 +111,9 @@ test("a state's hash ignores the order of fields, map entries and set elements, 
       ]),
     },
   ];
-  expect(hash.of(ab)).toEqual(hash.of(ba));
-  expect(hash.of([1, 2])).not.toEqual(hash.of([2, 1]));
+  expect(hash.keyOf(ab)).toEqual(hash.keyOf(ba));
+  expect(hash.of(ab)).not.toEqual(hash.of(ba));
+  expect(hash.keyOf([1, 2])).not.toEqual(hash.keyOf([2, 1]));
 });
 
 test.each<readonly [string, unknown]>([

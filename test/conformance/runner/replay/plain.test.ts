@@ -23,7 +23,7 @@ const bank = (convert: (amount: Integer) => bigint = BigInt) => ({
     if (a.type === 'reset') system.balances = noMoney();
     else {
       system.balances.set(a.who, (system.balances.get(a.who) ?? 0n) + convert(a.amount));
-      system.seen.push([a.who, a.amount]);
+      if (!system.seen.some(([who, amount]) => who === a.who && amount === a.amount)) system.seen.push([a.who, a.amount]);
     }
   },
   read: (system: Bank) => system,

@@ -1,0 +1,76 @@
+/** Code that depends on the order of a Set, through the command line. */
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { nodeArgs } from '../../../../conformance/support/threads.ts';
+import { Dial, REVIEW } from './support.ts';
+
+const SPEC = String.raw`---- MODULE Desk ----
+EXTENDS Naturals
+CONSTANTS N, Servable
+VARIABLES waiting, served
+Init == waiting = {} /\ served = 0
+Arrive(p) == p \notin waiting /\ waiting' = waiting \cup {p} /\ UNCHANGED served
+Serve == waiting = 1 .. N /\ served = 0 /\ served' \in Servable /\ UNCHANGED waiting
+Next == Serve \/ \E p \in 1 .. N : Arrive(p)
+====`;
+
+/** If `isFree`, the specification lets the code serve anybody. */
+function desk(pick: string, size: number, isFree: boolean): Dial {
+  const all = Array.from({ length: size }, (_, i) => i + 1);
+  const files = {
+    'Desk.tla': SPEC,
+    'Desk.cfg': `CONSTANTS N = ${size} Servable = {${isFree ? all : 1}} INIT Init NEXT Next CHECK_DEADLOCK FALSE`,
+    'pick.js': `export const pick = (all) => ${pick};`,
+    'binding.js': `import { anyBinding } from 'lockstep-consensus/conformance';
+import { pick } from './pick.js';
+export const desk = anyBinding({
+  protocol: 'desk',
+  spec: 'Desk.tla',
+  relation: '${isFree ? 'refines' : 'identical'}',
+  models: [{ name: 'one', config: 'Desk.cfg', size: 'default' }],
+  code: () => ({
+    init: () => [{ waiting: new Set(), served: 0 }],
+    actions: () => [{ type: 'Serve' }, ...[${all}].map((p) => ({ type: 'Arrive', p }))],
+    next(s, { type, p }) {
+      if (type === 'Arrive') return s.waiting.has(p) ? undefined : { ...s, waiting: new Set([...s.waiting, p]) };
+      return s.waiting.size === ${size} && s.served === 0 ? { ...s, served: pick([...s.waiting]) } : undefined;
+    },
+  }),
+  refinement: (t) => ({
+    variables: { waiting: (s) => t.set([...s.waiting].map(t.int)), served: (s) => t.int(s.served) },
+    actions: { Arrive: ({ p }) => [{ name: 'Arrive', parameters: [t.int(p)] }], Serve: () => [{ name: 'Serve', parameters: [] }] },
+  }),
+});`,
+  };
+  return new Dial(files, { 'node_modules/lockstep-consensus': fileURLToPath(new URL('../../../..', import.meta.url)) });
+}
+
+const [LEAST, SORTED, FIRST, LAST] = ['Math.min(...all)', 'all.sort()[0]', 'all[0]', 'all.at(-1)'];
+
+test.each<[string, string, number, boolean, RegExp]>([
+  [LEAST, FIRST, 3, false, /^REFUTED 1 action changed \(Serve\)/m],
+  [FIRST, LEAST, 3, false, /^CHANGED 1 action changed \(Serve\)/m],
+  [LEAST, FIRST, 3, true, /^CHANGED 1 action changed \(Serve\)/m],
+  [FIRST, LAST, 3, true, /^CHANGED 1 action changed \(Serve\)/m],
+  [FIRST, 'all.at(0)', 3, true, /^UNCHANGED .* a test, not a proof/m],
+  [LEAST, SORTED, 3, false, /^UNCHANGED No reachable transition changed: 1 model, 9 states, 13 transitions\. .* these models\./m],
+  [LEAST, SORTED, 9, false, /^UNCHANGED .* 513 states, .* only a sample of the orders was tried/m],
+])('review compares %s with %s in every order of %i elements (free choice: %s)', async (before, after, size, isFree, verdict) => {
+  const project = desk(before, size, isFree).commit().edit(['pick.js', before, after]);
+  expect((await project.run([...REVIEW, 'HEAD'], { columns: 1000 })).out).toMatch(verdict);
+});
+
+test('a proof names the sampled orders in text, JSON and JUnit, also from the cache and after a merge', () => {
+  const project = desk(LEAST, 9, false);
+  const main = nodeArgs(new URL('../../../../conformance/cli/main.ts', import.meta.url));
+  const out = (...args: readonly string[]) =>
+    execFileSync(process.execPath, [...main, ...args], { cwd: project.path, encoding: 'utf8', stdio: 'pipe' });
+  const sampled = /Proved .* only a sample of the orders was tried/;
+  expect(out('conform', '--cache', 'made')).toMatch(sampled);
+  expect(out('conform', '--cache', 'made', '--reporter', 'junit')).toMatch(sampled);
+  const [model] = JSON.parse(out('conform', '--cache', 'made', '--json')).models;
+  expect(model).toMatchObject({ complete: true, states: 513, sameness: { hasAllForms: false }, assumed: { length: 2 } });
+  out('conform', '--shard', '1/1');
+  expect(out('merge')).toMatch(sampled);
+});
