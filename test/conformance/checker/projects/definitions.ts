@@ -1,0 +1,175 @@
+/** Disguises that move a term into a definition: in the same module, in a LET, in an extended module, or behind a subexpression name. */
+import { pick, shuffled } from './chance.ts';
+import { hasSteps, isStep, matched, partsFor, withOperators } from './parts.ts';
+import { applied, aside, asValue, bind, type Known, type Module, type Part, type Scope, take, topOf } from './scope.ts';
+import { partsOf, type Term } from './terms.ts';
+import type { Disguise, Site } from './writer.ts';
+
+/** Defines a term with the given parameters. @returns the name to call, or undefined if it cannot */
+export type Definer = (site: Site, parts: readonly Part[]) => string | undefined;
+
+/** Chooses the parameters for a definition that can use the `visible` names. */
+export function chosenParts({ writer, term, scope, tape }: Site, visible: Known): readonly Part[] {
+  const canPass = (part: Term, parent: Term): boolean => {
+    if (isStep(part) || (part.level === 2 && parent.level === 3 && parent.op !== 'WF' && parent.op !== 'SF')) return false;
+    // TLC takes a temporal formula as an operator, but not as a value.
+    return part.level < 3 || writer.style.isBeyondTlc || (parent === term && term.binds !== undefined && part.free.includes(term.binds));
+  };
+  const wanted = tape.of<(part: Term, parent: Term) => boolean>([
+    () => false,
+    (_, parent) => parent === term,
+    (part, parent) => parent === term && (term.binds === undefined || part.type === 'boolean'),
+    (part) => part.op === 'variable',
+    (part) => part.op === 'variable' || part.level === 0,
+    () => tape.rarely(5),
+  ]);
+  if (term.type === 'tuple') return partsFor(term, scope, visible);
+  // On its way to `[][A]_v`, TLC follows few arguments, and none within an instance.
+  if (hasSteps(term) && !writer.style.isBeyondTlc) {
+    const isSimple = (part: Term): boolean => part.type !== 'boolean' && part.free.length === 0 && part.level < 2;
+    return partsFor(term, scope, visible, (part, parent) => !scope.isInInstance && isSimple(part) && wanted(part, parent));
+  }
+  const parts = partsFor(term, scope, visible, (part, parent) => canPass(part, parent) && wanted(part, parent));
+  return shuffled(tape, withOperators(parts, scope, tape));
+}
+
+/** Makes a disguise that calls a new definition, which later terms of the same shape may call too. */
+export function calling(define: Definer, visibleOf: (site: Site) => Known = ({ scope }) => scope.module.declared): Disguise {
+  return (site) => {
+    const { writer, term, scope } = site;
+    const parts = chosenParts(site, visibleOf(site));
+    const { specifics } = writer;
+    const name = define(site, parts);
+    if (name === undefined) return undefined;
+    if (specifics === writer.specifics && parts.length > 0) scope.module.templates.push({ name, term, parts, assigns: scope.assigns });
+    return writer.call(name, parts, scope);
+  };
+}
+
+/** Calls a definition again, with other arguments. */
+export const calledAgain: Disguise = ({ writer, term, scope }) => {
+  for (const template of scope.module.templates) {
+    const parts = matched(template, term, scope, scope.module.declared);
+    if (parts !== undefined) return writer.call(template.name, parts, scope);
+  }
+  return undefined;
+};
+
+/** Adds `name(parts) == body` to a module. */
+export function addDefinition(site: Site, module: Module, name: string, parts: readonly Part[], body?: (scope: Scope) => string): string {
+  const [parameters, inner] = bind(topOf(module, site.scope), parts);
+  const text = body?.(inner) ?? site.writer.body(site.term, inner);
+  module.units.push(`${name.startsWith('L') ? 'LOCAL ' : ''}${applied(name, parameters)} == ${text}`);
+  return name;
+}
+
+export const definition: Definer = (site, parts) => {
+  const { module } = site.scope;
+  return addDefinition(site, module, module.fresh(site.tape.rarely(3) ? 'L' : 'D'), parts);
+};
+
+/** What a new module of the family can use. */
+export const extensible = ({ scope }: Site): Known => scope.module.family.base?.declared ?? new Map();
+
+export const inExtendedModule: Definer = (site, parts) => {
+  const { writer, scope, tape, term } = site;
+  const { family, declared } = scope.module;
+  const visible = declared.size === 0 ? declared : extensible(site);
+  if (partsFor(term, { ...scope, known: bind(topOf(scope.module, scope), parts)[1].known }, visible).length > parts.length)
+    return undefined;
+  const module = writer.module(family, visible);
+  const name = addDefinition(site, module, module.fresh('D'), parts);
+  scope.module.extended.add(module.name);
+  if (tape.rarely(3)) {
+    // A LOCAL definition of the same name in another extended module must stay hidden.
+    const other = writer.module(family, visible);
+    const [parameters, inner] = bind(topOf(other, scope), parts);
+    other.units.push(`LOCAL ${applied(name, parameters)} == ${writer.decoy(site, inner)}`);
+    if (tape.rarely(2)) scope.module.extended.delete(module.name);
+    scope.module.extended.add(other.name).add(module.name);
+  }
+  return name;
+};
+
+/** The definition arrives a second time, through an instance that may exchange the variables. The first one counts. */
+export const arrivingTwice: Definer = (site, parts) => {
+  const { writer, scope, tape } = site;
+  const visible = extensible(site);
+  const variables = [...visible.values()].filter(({ term }) => term.level === 1).map(({ name }) => name);
+  if (variables.length < 2 || scope.module.declared.size === 0) return undefined;
+  const module = writer.module(scope.module.family, visible);
+  const name = addDefinition(site, module, module.fresh('D'), parts, (inner) => writer.plainly([site.term], inner).join());
+  const [a, b] = variables;
+  scope.module.extended.add(module.name);
+  const substitutions = tape.of(['', ` WITH ${a} <- ${b}`, ` WITH ${b} <- ${a}`, ` WITH ${a} <- ${b}, ${b} <- ${a}`]);
+  scope.module.units.push(`${tape.rarely(4) ? 'LOCAL ' : ''}INSTANCE ${module.name}${substitutions}`);
+  return name;
+};
+
+export const inLet: Disguise = (site) => {
+  const { writer, term, scope, tape } = site;
+  const parts = tape.rarely(2) ? [] : chosenParts(site, scope.known);
+  const [name, outer] = take(scope);
+  const [parameters, inner] = bind(outer, parts);
+  const defined = `${applied(name, parameters)} == ${writer.body(term, inner)}`;
+  return `(LET ${defined} IN ${writer.call(name, parts, outer)})`;
+};
+
+/** Defines some parts of a term in a LET around it. */
+export const partsInLet: Disguise = (site) => {
+  const { writer, term, scope } = site;
+  const parts = chosenParts(site, scope.known).filter((part) => part.term.op !== 'bound' && part.term.op !== 'variable');
+  if (parts.length === 0 || parts.some(({ over }) => over.some(({ op }) => op === 'variable'))) return undefined;
+  const [declarations, inner] = bind(scope, parts);
+  const definitions = parts.map((part, i) => {
+    const [names, within] = bind({ ...aside(scope, part.term), taken: inner.taken }, part.over.map(asValue));
+    return `${applied(declarations[i]?.replace(/\(.*/, '') ?? '', names)} == ${writer.write(part.term, within)}`;
+  });
+  return `(LET ${definitions.join('  ')} IN ${writer.write(term, inner)})`;
+};
+
+/** The term is a part of a definition, beside a wrong one. */
+export const subexpression: Disguise = (site) => {
+  const { writer, term, scope, tape } = site;
+  const { module } = scope;
+  if (term.type === 'tuple') return undefined;
+  const parts = chosenParts(site, module.declared);
+  const bound = tape.rarely(2) ? parts.find((part) => part.over.length === 0 && part.term.level === 0) : undefined;
+  const outer = parts.filter((part) => part !== bound);
+  const name = module.fresh('D');
+  const given = (): string => (bound ? `(${writer.argument(bound, scope)})` : '');
+  let selector = (): string => '';
+  addDefinition(site, module, name, outer, (around) => {
+    const [[boundName], inner] = bind(around, bound ? [bound] : []);
+    const [local, inside] = take(inner);
+    const [right, wrong] = [writer.body(term, inside), writer.decoy(site, inside)];
+    const pair = (a: string, b: string): string => (term.type === 'boolean' && term.level === 3 ? `${a} /\\ ${b}` : `<<${a}, ${b}>>`);
+    const label = (text: string, what: string): string => `(${applied(text, boundName ? [boundName] : [])} :: ${what})`;
+    const [text, path] = tape.of([
+      [pair(wrong, right), '!2'],
+      [pair(right, wrong), tape.of(['!1', '!<<'])],
+      [pair(label('other', wrong), label('this', right)), '!this'],
+      [`IF TRUE THEN ${wrong} ELSE ${right}`, '!3'],
+      [`LET ${local} == ${right} IN ${wrong}`, `${bound ? '' : '!:'}!${local}`],
+    ]);
+    selector = () => (path === '!this' ? `${path}${given()}` : `${bound ? `!${given()}` : ''}${path}`);
+    return boundName ? `\\A ${boundName} \\in {} : ${text}` : text;
+  });
+  return `(${writer.call(name, outer, scope)}${selector()})`;
+};
+
+/** The term is reached after a few recursive calls, which may exchange two arguments. */
+export const recursive: Disguise = (site) => {
+  const { writer, term, scope, tape } = site;
+  const parts = chosenParts(site, scope.module.declared);
+  const isSimple = ({ term: part, over }: Part): boolean => over.length === 0 && part.level < 2;
+  const hasPrime = partsOf(term).some(({ level }) => level > 1);
+  if (hasPrime || term.type === 'tuple' || !parts.every(isSimple) || (scope.assigns && term.type === 'boolean')) return undefined;
+  const name = scope.module.fresh('D');
+  const [counter, outer] = take(topOf(scope.module, scope));
+  const [names, inner] = bind(outer, parts);
+  const body = `IF ${counter} = 0 THEN ${writer.body(term, inner)} ELSE ${applied(name, [`${counter} - 1`, ...names])}`;
+  const blanks = [counter, ...names].map(() => '_');
+  scope.module.units.push(`RECURSIVE ${applied(name, blanks)}`, `${applied(name, [counter, ...names])} == ${body}`);
+  return applied(name, [pick(tape, ['0', '1', '2']), ...parts.map((part) => writer.argument(part, scope))]);
+};
