@@ -128,7 +128,7 @@ const conformance = [
     'reference-is-independent',
     'The reference interpreter shares only resolved syntax with the compiler, or one fault could mislead both.',
     { path: `^${CHECKER}/reference/` },
-    { path: `^${CHECKER}/(?!common/|reference/|semantics/ir\\.ts$)` },
+    { path: `^${CHECKER}/(?!common/|reference/|semantics/(ir|rewrite)\\.ts$)` },
   ),
   forbid(
     'overrides-are-applied-once',

@@ -110,13 +110,11 @@ export { loadModel, loadModule } from './published.ts';
 // Parsed and resolved specifications and configurations.
 export {
   type Arg,
-  type Binder,
   bodyOf,
   type Callee,
   type ConstSym,
   calledBy,
   forEachChild,
-  mapParts,
   type OpSym,
   type ResolvedModule,
   type X,
@@ -125,6 +123,7 @@ export {
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
 export { actionProperties, buildModel, hasBehaviour, type Model, withoutProperties } from './semantics/model.ts';
 export type { ModuleReader } from './semantics/modules.ts';
+export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semantics/rewrite.ts';
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';

@@ -5,7 +5,7 @@
 import { nth } from '../common/cast.ts';
 import type { VarSym, X, XOf } from '../semantics/ir.ts';
 import { Evaluator, UNASSIGNED } from './expressions.ts';
-import { assign, bindLet, type Configuration, type Env, type State, type Step, type Term, valueIn } from './names.ts';
+import { assign, bindLet, type Configuration, type Env, inOwnTerms, type State, type Step, type Term, valueIn } from './names.ts';
 import { subsets } from './sets.ts';
 import { asSet, attempt, fail, giveUp, NoValue, type Universe, type Value } from './values.ts';
 
@@ -16,6 +16,8 @@ type Continue = (built: State) => boolean;
 interface Goal {
   readonly from: State | 'start';
   readonly size: number;
+  /** Whether an argument may assign further variables. */
+  readonly isOpen?: true;
 }
 
 const stepOf = ({ from }: Goal, built: State): Step => (from === 'start' ? { now: built, next: undefined } : { now: from, next: built });
@@ -53,8 +55,8 @@ export class Interpreter extends Evaluator {
     if (own === undefined) return this.solve(nth(x.args, 0), env, goal, undefined, () => true);
     // The variables of an instance have next values of their own, whatever is substituted for them.
     const from = own.variables.reduce((state, variable, i) => assign(state, variable, this.value(nth(own.values, i), env, step)), step.now);
-    const action: X = own.sub === undefined ? own.action : { k: 'angleAction', action: own.action, sub: own.sub, loc: x.loc };
-    return this.solve(action, env, { from, size: own.variables.length }, undefined, () => true);
+    const term = inOwnTerms(own, env);
+    return this.solve(term.x, term.env, { from, size: own.variables.length, isOpen: true }, undefined, () => true);
   }
 
   private compose({ args }: XOf<'prim'>, env: Env, goal: Goal, then: Continue): boolean {
@@ -94,7 +96,7 @@ export class Interpreter extends Evaluator {
     const term = terms[i];
     if (term === undefined) return then(built);
     const rest: Continue = (next) => this.solveAll(terms, i + 1, goal, next, then);
-    if (built?.size === goal.size) return this.holds(term.x, term.env, stepOf(goal, built)) && rest(built);
+    if (built?.size === goal.size && !goal.isOpen) return this.holds(term.x, term.env, stepOf(goal, built)) && rest(built);
     return this.solve(term.x, term.env, goal, built, rest);
   }
 

@@ -1,6 +1,18 @@
 /** What names mean to the reference interpreter. An argument stays an expression, so that a prime on the parameter reaches it. */
 import { nth } from '../common/cast.ts';
-import { type Arg, type Callee, calledBy, forEachChild, type VarSym, type X, type XOf } from '../semantics/ir.ts';
+import {
+  type Arg,
+  type Callee,
+  calledBy,
+  forEachChild,
+  type OwnAction,
+  ownVariable,
+  searched,
+  type VarSym,
+  type X,
+  type XOf,
+} from '../semantics/ir.ts';
+import { Rewriter } from '../semantics/rewrite.ts';
 import type { Value } from './values.ts';
 
 /** The variables that have a value, as a list. */
@@ -49,6 +61,29 @@ export function bindLet({ defs }: XOf<'let'>, outer: Env): Env {
   const env = defs.reduce<Env>((rest, sym, i) => ({ sym, meaning: nth(meanings, i), outer: rest }), outer);
   for (const meaning of meanings) meaning.env = env;
   return env;
+}
+
+const rewriters = new WeakMap<OwnAction, Rewriter>();
+
+/** The action of an ENABLED and the arguments around it, with the instance's variables in place of their substitutes. */
+export function inOwnTerms(own: OwnAction, env: Env): Term {
+  const restore = (x: X, sym = ownVariable(own, x)): X | undefined => sym && { k: 'ref', sym, loc: x.loc };
+  const rewriter = rewriters.get(own) ?? new Rewriter((x) => restore(x));
+  rewriters.set(own, rewriter);
+  const copies = new Map<Env, Env>();
+  const copy = (at: Env): Env => {
+    if (at === undefined || copies.has(at)) return copies.get(at);
+    // The definitions of a LET refer to their own environment.
+    const node = { ...at, sym: rewriter.definition(at.sym) };
+    copies.set(at, node);
+    const { meaning } = at;
+    if ('x' in meaning) node.meaning = { x: rewriter.expression(meaning.x), env: copy(meaning.env) };
+    else if ('op' in meaning) node.meaning = { op: rewriter.definition(meaning.op), env: copy(meaning.env) };
+    node.outer = copy(at.outer);
+    return node;
+  };
+  const { action, sub } = own;
+  return { x: searched({ ...own, action: rewriter.expression(action), sub: sub && rewriter.expression(sub) }), env: copy(env) };
 }
 
 /** The values of the constants. */

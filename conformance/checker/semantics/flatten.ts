@@ -11,7 +11,6 @@ import {
   definition,
   forEachChild,
   freeIn,
-  mapParts,
   mappedVariables,
   type OpSym,
   type ResolvedModule,
@@ -24,6 +23,7 @@ import { checkPrimes } from './level-checks.ts';
 import { levelOfOperator } from './levels.ts';
 import { type Instance, originOf } from './origins.ts';
 import { type Overrides, ownParameters } from './overrides.ts';
+import { mapParts } from './rewrite.ts';
 
 /** @throws TlaError `config` if a replacement has the wrong level */
 export function flatten(module: ResolvedModule, overrides: Overrides): ResolvedModule {
@@ -70,9 +70,6 @@ class Copier {
   private readonly operators: Map<Callee, OpSym> = new Map();
   private readonly copies: Map<OpSym, OpSym> = new Map();
   private readonly expressions: Map<X, X> = new Map();
-  private readonly variables: Map<VarSym, VarSym> = new Map();
-  /** Whether some replacement is not constant. */
-  private readonly readsState: boolean;
   /** Bodies are copied later, so that a long chain of definitions needs no deep stack. */
   private readonly pending: (() => void)[];
 
@@ -81,7 +78,6 @@ class Copier {
     this.overrides = overrides;
     this.instance = instance;
     this.root = root ?? this;
-    this.readsState = overrides.replacements.some(({ by }) => levelOfOperator(by) > 0);
     this.pending = root?.pending ?? [];
   }
 
@@ -131,28 +127,13 @@ class Copier {
 
   private withParts(x: X): X {
     // LET and `self` name a definition, and do not use it.
-    const copy = mapParts(x, { part: (y) => this.expression(y), callee: (op) => (op.k === 'op' ? this.copy(op) : op) });
-    if ((copy.k !== 'prim' && copy.k !== 'fairness') || copy.own === undefined || !this.readsState) return copy;
-    // A replacement may read the root module's variables, so the state of an instance's ENABLED includes them.
-    const { variables } = this.module;
-    const values = [...variables.map((sym): X => ({ k: 'ref', sym, loc: x.loc })), ...copy.own.values];
-    return { ...copy, own: { ...copy.own, variables: [...variables, ...copy.own.variables.map((sym) => this.variable(sym))], values } };
-  }
-
-  /** Moves an instance's own variable behind those of the root module, if these share its state. */
-  private variable(sym: VarSym): VarSym {
-    const { variables } = this.module;
-    if (!this.readsState || variables[sym.index] === sym) return sym;
-    const moved = this.root.variables.get(sym) ?? { ...sym, index: variables.length + sym.index };
-    this.root.variables.set(sym, moved);
-    return moved;
+    return mapParts(x, { part: (y) => this.expression(y), callee: (op) => (op.k === 'op' ? this.copy(op) : op) });
   }
 
   private reference(x: XOf<'ref'>): X {
     const { sym, loc } = x;
     const substitute = sym.k === 'param' ? undefined : this.substituteOf(sym);
     if (substitute !== undefined && !isCallee(substitute)) return this.root.expression(substitute);
-    if (sym.k === 'var') return { ...x, sym: this.variable(sym) };
     if (sym.k !== 'const' || this.overrides.of(sym) === undefined) return x;
     return { k: 'call', op: this.operator(sym), args: [], loc, replaces: sym, isRedrawn: true };
   }

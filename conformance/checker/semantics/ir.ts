@@ -78,16 +78,27 @@ export interface ExceptUpdate {
 }
 
 /**
- * An action in terms of its own module's variables, before INSTANCE replaces them by expressions. ENABLED needs this form: the current
- * values of these variables come from the expressions, and their next values are free (Specifying Systems, 17.8).
+ * The action of ENABLED, WF or SF in an instance that does more than rename variables. The instance's variables have next values of their own,
+ * whatever is substituted for them (Specifying Systems, 17.8).
  */
 export interface OwnAction {
   readonly action: X;
   /** The subscript, for fairness. */
   readonly sub: X | undefined;
   readonly variables: readonly VarSym[];
-  /** The expressions that are substituted for the variables. */
+  /** The expressions that are substituted for the variables. Each use of a variable is this very node. */
   readonly values: readonly X[];
+}
+
+/** The instance's variable that a node stands for. As in TLC, a variable that is only renamed is the same inside and outside. */
+export function ownVariable({ variables, values }: OwnAction, x: X): VarSym | undefined {
+  const isSame = (value: X): boolean => value.k === 'ref' && x.k === 'ref' && value.sym.k === 'var' && value.sym === x.sym;
+  return variables[values.indexOf(x)] ?? variables[values.findIndex(isSame)];
+}
+
+/** The action whose steps an ENABLED looks for. */
+export function searched({ action, sub }: OwnAction): X {
+  return sub === undefined ? action : { k: 'angleAction', action, sub, loc: action.loc };
 }
 
 /**
@@ -259,74 +270,6 @@ function childrenOf(x: X): readonly (X | undefined)[] {
   }
 }
 
-interface Mapping {
-  part(x: X): X;
-  callee<T extends Callee>(op: T): T | OpSym;
-}
-
-/** Copies an expression, and maps its direct parts and the definitions that it names. */
-export function mapParts(x: X, { part, callee }: Mapping): X {
-  const bound = (b: Binder): Binder => ({ ...b, set: part(b.set) });
-  const argument = (a: Arg): Arg => (a.k === 'opArg' ? { ...a, op: callee(a.op) } : part(a));
-  const own = (o: OwnAction): OwnAction => ({ ...o, action: part(o.action), sub: o.sub && part(o.sub), values: o.values.map(part) });
-  switch (x.k) {
-    case 'num':
-    case 'str':
-    case 'bool':
-    case 'ref':
-      return x;
-    case 'call':
-      return { ...x, op: callee(x.op), args: x.args.map(argument) };
-    case 'prim':
-      return { ...x, args: x.args.map(part), own: x.own && own(x.own) };
-    case 'fcnApply':
-      return { ...x, fn: part(x.fn), arg: part(x.arg) };
-    case 'dot':
-      return { ...x, rec: part(x.rec) };
-    case 'tuple':
-    case 'times':
-    case 'setEnum':
-      return { ...x, items: x.items.map(part) };
-    case 'setFilter':
-      return { ...x, bound: bound(x.bound), body: part(x.body) };
-    case 'setMap':
-    case 'quant':
-      return { ...x, bounds: x.bounds.map(bound), body: part(x.body) };
-    case 'fcn':
-      return { ...x, bounds: x.bounds.map(bound), body: part(x.body), self: x.self && callee(x.self) };
-    case 'fcnSet':
-      return { ...x, from: part(x.from), to: part(x.to) };
-    case 'record':
-    case 'recordSet':
-      return { ...x, fields: x.fields.map((field) => ({ ...field, value: part(field.value) })) };
-    case 'except':
-      return {
-        ...x,
-        fn: part(x.fn),
-        updates: x.updates.map((update) => ({
-          ...update,
-          path: update.path.map((step) => (step.k === 'index' ? { ...step, arg: part(step.arg) } : step)),
-          value: part(update.value),
-        })),
-      };
-    case 'unboundedQuant':
-      return { ...x, body: part(x.body) };
-    case 'choose':
-      return { ...x, set: x.set && part(x.set), body: part(x.body) };
-    case 'if':
-      return { ...x, cond: part(x.cond), then: part(x.then), else: part(x.else) };
-    case 'case':
-      return { ...x, arms: x.arms.map((arm) => ({ guard: part(arm.guard), value: part(arm.value) })), other: x.other && part(x.other) };
-    case 'let':
-      return { ...x, defs: x.defs.map(callee), body: part(x.body) };
-    case 'boxAction':
-    case 'angleAction':
-      return { ...x, action: part(x.action), sub: part(x.sub) };
-    case 'fairness':
-      return { ...x, action: part(x.action), sub: part(x.sub), own: x.own && own(x.own) };
-  }
-}
-
 /** The operators that a node calls or passes on. */
 export function calledBy(x: X): readonly Callee[] {
   if (x.k !== 'call') return [];
@@ -412,6 +355,8 @@ export function withArguments(x: X, argumentOf: (sym: ParamSym) => Arg | undefin
   const params = [...freeIn(x)].filter((sym) => sym.k === 'param');
   const given = params.map(argumentOf);
   if (given.every((a) => a === undefined)) return x;
+  const [first] = given;
+  if (x.k === 'ref' && first !== undefined && first.k !== 'opArg' && !mappedVariables.has(x)) return first;
   const { loc } = x;
   return { k: 'call', op: definition('LAMBDA', params, x, loc), args: params.map((sym, i) => given[i] ?? passedOn(sym, loc)), loc };
 }

@@ -8,6 +8,7 @@ import {
   type Duplicate,
   mappedVariables,
   type OpSym,
+  type OwnAction,
   type ParamSym,
   type ResolvedModule,
   type VarSym,
@@ -42,14 +43,8 @@ interface Context {
   readonly variables: VarSym[];
   readonly variablesByName: Map<string, VarSym>;
   readonly assumes: { name: string | undefined; body: X }[];
-  /** The scopes of the modules of this context, with their names. */
-  readonly scopes: Map<Scope, string>;
   /** In an instance: its variables with their substitutes. */
   readonly replaced: { readonly sym: VarSym; readonly value: X }[];
-  /** In an instance: resolves the module again, with its own variables. */
-  readonly again: (() => Context) | undefined;
-  /** Whether this context comes from `again`. */
-  readonly own: boolean;
 }
 
 function newContext(parts: Partial<Context>): Context {
@@ -62,10 +57,7 @@ function newContext(parts: Partial<Context>): Context {
     variables: [],
     variablesByName: new Map(),
     assumes: [],
-    scopes: new Map(),
     replaced: [],
-    again: undefined,
-    own: false,
     ...parts,
   };
 }
@@ -225,7 +217,6 @@ class Loader {
     this.reading.push(module);
     if (!this.used.includes(module.name)) this.used.push(module.name);
     const resolved: ModuleScope = { scope: new Scope(outer, this.mistakes), definitions: [], nested: new Map() };
-    ctx.scopes.set(resolved.scope, module.name);
     const isFirst = !this.scopes.has(module.name);
     if (isFirst) this.scopes.set(module.name, resolved.scope);
     for (const ext of module.extends) this.extend(ext.name, resolved, ctx, module, ext.loc);
@@ -236,15 +227,6 @@ class Loader {
     this.reading.pop();
     if (isFirst && (ctx.substitution === undefined || this.declaresNothing(module.name))) this.all.push(...resolved.definitions);
     return resolved;
-  }
-
-  /** Reads an instantiated module once more, while it is being read. */
-  private again(target: Module, parts: Partial<Context>, outer: Scope | undefined): Context {
-    const ctx = newContext(parts);
-    const reading = this.reading.splice(0);
-    this.module(target, ctx, outer);
-    this.reading.push(...reading);
-    return ctx;
   }
 
   private extend(name: string, into: ModuleScope, ctx: Context, from: Module, loc: Loc): void {
@@ -289,7 +271,7 @@ class Loader {
       case 'fcnDef': {
         const before = declared.get(unit.name);
         const op = written(resolveDefinition(unit, scope, rctx, false, before), ctx.instance);
-        if (!this.standard.has(module.source) && !ctx.own) this.formulas.push(op);
+        if (!this.standard.has(module.source)) this.formulas.push(op);
         if (this.standard.has(module.source) && NATIVE_DEFINITIONS.get(module.name)?.has(unit.name))
           op.native = `${module.name}!${unit.name}`;
         into.definitions.push(op);
@@ -299,7 +281,8 @@ class Loader {
         return;
       }
       case 'moduleDef':
-        this.namedInstance(unit, module, into, ctx);
+        if (!scope.import(unit.name, this.namedInstance(unit, module, into, ctx), unit.nameLoc, 'instance'))
+          this.ignore(unit.name, unit.loc, 'instance');
         return;
       case 'instance':
         this.unnamedInstance(unit, module, into, ctx);
@@ -344,8 +327,8 @@ class Loader {
     return {
       moduleName: module.name,
       instanceParams: ctx.instanceParams,
-      own: (scope) => ownPlace(ctx, scope),
-      instantiate: (unit, scope) => this.namedInstance(unit, module, { ...into, scope }, ctx),
+      own: (action, sub) => ownAction(ctx, action, sub),
+      instantiate: (unit, scope) => scope.define(unit.name, this.namedInstance(unit, module, { ...into, scope }, ctx), unit.nameLoc),
     };
   }
 
@@ -368,7 +351,7 @@ class Loader {
     }
   }
 
-  private namedInstance(unit: Extract<Unit, { k: 'moduleDef' }>, module: Module, into: ModuleScope, ctx: Context): void {
+  private namedInstance(unit: Extract<Unit, { k: 'moduleDef' }>, module: Module, into: ModuleScope, ctx: Context): Entry {
     const params = unit.params.map(paramSym);
     const scope = new Scope(into.scope);
     scope.bind(params);
@@ -383,9 +366,7 @@ class Loader {
     const statement = { loc: unit.loc, module: module.name, instance: ctx.instance };
     const isSubstituted = !this.declaresNothing(unit.instance.module);
     const entries = new Map([...inner.entries].map(([name, e]) => [name, seenFromOutside(e, statement, () => isSubstituted)]));
-    const entry: Entry = { k: 'instance', prefix, params, entries, module: unit.instance.module, local: unit.local };
-    if (!ctx.scopes.has(into.scope)) into.scope.define(unit.name, entry, unit.nameLoc);
-    else if (!into.scope.import(unit.name, entry, unit.nameLoc, 'instance')) this.ignore(unit.name, unit.loc, 'instance');
+    return { k: 'instance', prefix, params, entries, module: unit.instance.module, local: unit.local };
   }
 
   private unnamedInstance(unit: Extract<Unit, { k: 'instance' }>, module: Module, into: ModuleScope, ctx: Context): void {
@@ -424,17 +405,11 @@ class Loader {
     }
     const nested = into.nested.get(instance.module);
     const target = nested?.module ?? this.load(instance.module, module.source, instance.loc);
-    const parts = (): Partial<Context> => ({
+    const inner = newContext({
       substitution: (sym) => substitutions.of(sym),
       instance: { substitutes: new Map(), outer: ctx.instance },
       instanceParams,
     });
-    let second: Context | undefined;
-    const again = (): Context => {
-      second ??= this.again(target, { ...parts(), own: true }, nested?.scope);
-      return second;
-    };
-    const inner = newContext({ ...parts(), again });
     const resolved = this.module(target, inner, nested?.scope);
     this.instances.push(() => checkSubstitutions(instance.module, substitutions.declared, inner.assumes, instance.loc));
     // Declarations are not exported.
@@ -458,33 +433,22 @@ function seenFromOutside(e: Entry, statement: Statement, isSubstituted: (op: OpS
   return e.k !== 'op' || how === undefined ? e : { ...e, op: copied(e.op, statement, how) };
 }
 
-/** Records the substitute of an instance's variable. In a context from `again`, the variable stands for itself. */
-function replacedBy(ctx: Context, entry: Entry, sym: ConstSym | VarSym): Entry {
+/** Records the substitute of an instance's variable. */
+function replacedBy({ replaced }: Context, entry: Entry, sym: ConstSym | VarSym): Entry {
   if (sym.k !== 'var' || entry.k !== 'subst') return entry;
-  const own: VarSym = { ...sym, index: ctx.replaced.length };
-  const value = asDefinition(entry.value);
+  // As in the root module, a variable is known by its name.
+  const known = replaced.find((one) => one.sym.name === sym.name);
+  if (known !== undefined) return { ...entry, value: known.value };
+  // Two variables with one substitute still need a node each.
+  const isTaken = replaced.some(({ value }) => value === entry.value);
+  const value: X = isTaken ? { k: 'let', defs: [], body: entry.value, loc: entry.value.loc } : asDefinition(entry.value);
   mappedVariables.set(value, sym.name);
-  ctx.replaced.push({ sym: own, value });
-  return { ...entry, value: ctx.own ? { k: 'ref', sym: own, loc: sym.loc } : value };
+  replaced.push({ sym: { ...sym, index: replaced.length }, value });
+  return { ...entry, value };
 }
 
-/** The matching scope with the module's own variables, if the instance does more than rename them. */
-function ownPlace(ctx: Context, scope: Scope): ReturnType<ResolveContext['own']> {
-  const variables = ctx.replaced.flatMap(({ value }) => (value.k === 'ref' && value.sym.k === 'var' ? [value.sym] : []));
-  if (ctx.again === undefined || new Set(variables).size === ctx.replaced.length) return undefined;
-  const own = ctx.again();
-  const place = samePlace(scope, ctx, own);
-  return place && { scope: place, variables: own.replaced.map((r) => r.sym), values: own.replaced.map((r) => r.value) };
-}
-
-/** The matching scope in another context of the module. Undefined under a LET, whose definitions belong to one context. */
-function samePlace(scope: Scope, from: Context, to: Context): Scope | undefined {
-  const module = from.scopes.get(scope);
-  if (module !== undefined) return [...to.scopes].find(([, name]) => name === module)?.[0];
-  if (scope.outer === undefined || [...scope.names.values()].some((e) => e.k !== 'sym')) return undefined;
-  const outer = samePlace(scope.outer, from, to);
-  if (outer === undefined) return undefined;
-  const place = new Scope(outer);
-  for (const [name, entry] of scope.names) place.names.set(name, entry);
-  return place;
+function ownAction({ replaced }: Context, action: X, sub: X | undefined): OwnAction | undefined {
+  const renamed = new Set(replaced.flatMap(({ value }) => (value.k === 'ref' && value.sym.k === 'var' ? [value.sym] : [])));
+  if (renamed.size === replaced.length) return undefined;
+  return { action, sub, variables: replaced.map(({ sym }) => sym), values: replaced.map(({ value }) => value) };
 }

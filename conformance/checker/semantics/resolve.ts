@@ -12,7 +12,6 @@ import {
   type OwnAction,
   type ParamSym,
   passedOn,
-  type VarSym,
   type X,
 } from './ir.ts';
 import {
@@ -39,8 +38,8 @@ export interface ResolveContext {
   readonly moduleName: string;
   /** Parameters of the instance being expanded; they lead the parameters of every definition in it. */
   readonly instanceParams: readonly ParamSym[];
-  /** In an instance that substitutes expressions for variables, the same scope with the module's own variables. */
-  own(scope: Scope): { readonly scope: Scope; readonly variables: readonly VarSym[]; readonly values: readonly X[] } | undefined;
+  /** Describes the action of ENABLED, WF or SF, if the instance does more than rename variables. */
+  own(action: X, sub: X | undefined): OwnAction | undefined;
   /** Defines an `INSTANCE` in a LET. */
   instantiate(unit: Extract<Unit, { k: 'moduleDef' }>, scope: Scope): void;
 }
@@ -155,15 +154,10 @@ class Resolver {
       case 'boxAction':
       case 'angleAction':
         return { k: e.k, action: this.expr(e.action, s), sub: this.expr(e.sub, s), loc };
-      case 'fairness':
-        return {
-          k: 'fairness',
-          strong: e.strong,
-          sub: this.expr(e.sub, s),
-          action: this.expr(e.action, s),
-          own: this.own(e.action, e.sub, s),
-          loc,
-        };
+      case 'fairness': {
+        const [sub, action] = [this.expr(e.sub, s), this.expr(e.action, s)];
+        return { k: 'fairness', strong: e.strong, sub, action, own: this.ctx.own(action, sub), loc };
+      }
       default:
         return this.collection(e, s);
     }
@@ -309,21 +303,7 @@ class Resolver {
     if (arity === undefined) return this.name(e.name, e.args, s, e.loc);
     if (e.args.length !== arity) throw arityError(e.name, arity, e.args.length, e.loc);
     const args = e.args.map((a) => this.expr(a, s));
-    const [action] = e.args;
-    if (e.name === 'ENABLED' && action !== undefined)
-      return { k: 'prim', op: e.name, args, own: this.own(action, undefined, s), loc: e.loc };
-    return { k: 'prim', op: e.name, args, loc: e.loc };
-  }
-
-  /** The action of an ENABLED in terms of its own module's variables, if an instance substitutes them. */
-  private own(action: Expr, sub: Expr | undefined, s: Scope): OwnAction | undefined {
-    const own = this.ctx.own(s);
-    if (own === undefined) return undefined;
-    const { scope, variables, values } = own;
-    const x = this.expr(action, scope);
-    // An action that is passed as an argument refers to the caller's variables.
-    if (sub === undefined && x.k === 'ref' && x.sym.k === 'param') return undefined;
-    return { action: x, sub: sub && this.expr(sub, scope), variables, values };
+    return { k: 'prim', op: e.name, args, loc: e.loc, ...(e.name === 'ENABLED' && { own: this.ctx.own(nth(args, 0), undefined) }) };
   }
 
   /** A name with its arguments. */

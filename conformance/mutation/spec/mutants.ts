@@ -2,15 +2,17 @@
 import {
   algorithmPlaces,
   type ConstSym,
+  type DefinitionOf,
+  type Edit,
   type Loc,
   levelOfOperator,
   type Model,
+  Rewriter,
   type Source,
   writtenText,
   type X,
 } from '../../checker/index.ts';
 import { fingerprint } from '../../support/index.ts';
-import { type DefinitionOf, type Edit, Rewriter } from './rewrite.ts';
 import { definitionsOf, type Site, sitesOf } from './sites.ts';
 import { operandPlaces } from './written.ts';
 
@@ -72,10 +74,10 @@ export class Mutants {
     const isSite = (x: X): boolean => isSame(x, site.x) || (site.k === 'fairness' && standsFor(x, site.x, definitionOf));
     // Each replacement is made once, because one for Init adds constants.
     const replaced = new Map<X, X>();
-    const mutated = new Rewriter(definitionOf, (x) => {
+    const mutated = new Rewriter((x) => {
       if (isSite(x) && !replaced.has(x)) replaced.set(x, replacementOf(x, site, model, starts));
       return replaced.get(x);
-    });
+    }, definitionOf);
     const inFormula = <T extends { readonly x: X }>(formula: T): T => ({ ...formula, x: mutated.expression(formula.x) });
     if (site.k === 'init') return { ...model, values, init: model.init && inFormula(model.init) };
     const fairness = model.fairness.map((x) => mutated.expression(x));
@@ -96,7 +98,7 @@ function withActions(model: Model, definitionOf: DefinitionOf, mutated: Rewriter
     const copy = mutated.copyOf(op);
     return copy && { ...x, op: copy };
   };
-  const properties = new Rewriter(definitionOf, edit);
+  const properties = new Rewriter(edit, definitionOf);
   const all = <T extends { readonly x: X }>(formulas: readonly T[]): readonly T[] =>
     formulas.map((formula) => ({ ...formula, x: properties.expression(formula.x) }));
   return {

@@ -1,8 +1,10 @@
 /** Finds the expressions of a specification that can be mutated. */
 import {
   Analysis,
+  anyDefinition,
   type Callee,
   calledBy,
+  type DefinitionOf,
   forEachChild,
   levelOf,
   type Model,
@@ -12,7 +14,6 @@ import {
   type XOf,
 } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { DefinitionOf } from './rewrite.ts';
 import { contains } from './written.ts';
 
 /**
@@ -50,8 +51,7 @@ const UNNAMED: ReadonlySet<string> = new Set(['LAMBDA', 'WITH']);
 
 /** Follows calls into the user's definitions. Built-in definitions are left alone. */
 export function definitionsOf(files: ReadonlySet<string>): DefinitionOf {
-  const hasBody = (op: OpSym): op is OpSym & { readonly body: X } => op.body !== undefined && op.native === undefined;
-  return (op) => (op.k === 'op' && hasBody(op) && files.has(op.loc.source.path) ? op : undefined);
+  return (op) => (files.has(op.loc.source.path) ? anyDefinition(op) : undefined);
 }
 
 /** Returns the sites of a model. A definition that is instantiated twice gives its sites twice. */

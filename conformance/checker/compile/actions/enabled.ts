@@ -1,7 +1,8 @@
 /** Compiles `ENABLED A` to a search for an A step. The search has its own buffers, because ENABLED may be evaluated while the next state is being built. */
 import { linked } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
-import type { OwnAction, X, XOf } from '../../semantics/ir.ts';
+import { type OwnAction, ownVariable, searched, type VarSym, type X, type XOf } from '../../semantics/ir.ts';
+import { Rewriter } from '../../semantics/rewrite.ts';
 import { type Code, type Ctx, hasTwoStates, lookup } from '../generator/code.ts';
 import { type Gen, NO_VALUE_YET } from '../generator/gen.ts';
 import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from '../generator/names.ts';
@@ -60,15 +61,13 @@ function isComplete(g: Gen, { assigned }: Ctx): boolean {
 }
 
 /** Compiles ENABLED for an action of an instance whose variables are substituted. Those variables get a separate state. */
-export function genOwnEnabled(g: Gen, own: OwnAction, ctx: Ctx, loc: Loc): Code {
-  const { variables, sub } = own;
-  const action: X = sub === undefined ? own.action : { k: 'angleAction', action: own.action, sub, loc: own.action.loc };
+export function genOwnEnabled(g: Gen, own: OwnAction, from: Ctx, loc: Loc): Code {
+  const { x: closed, ctx } = enclosed(g, searched(own), from, false);
+  const { action, variables, current } = inOwnTerms(closed, own);
   const { symbols, values } = passedSymbols(g, action, ctx, 'ENABLED');
-  const key = `enabled ${g.ordinal(own.action)}`;
+  const key = `enabled own ${g.ordinal(closed.k === 'angleAction' ? closed.action : closed)} ${own.sub && g.ordinal(own.sub)}`;
   let name = g.functions.get(key);
   if (name === undefined) {
-    if (g.analysis.deep(action, new WeakMap(), (x) => x.k === 'ref' && x.sym.k === 'var' && !variables.includes(x.sym)))
-      throw g.unsupported('ENABLED in an instance of a nested module, of an action that uses a variable of the module around it', loc);
     const model = { ...g.model, module: { ...g.model.module, variables } };
     const { load, find } = finderOf(g.fork(model, plainLayout({ variables })), action, symbols, ctx);
     const row = new Int32Array(variables.length);
@@ -81,8 +80,21 @@ export function genOwnEnabled(g: Gen, own: OwnAction, ctx: Ctx, loc: Loc): Code 
     );
     g.functions.set(key, name);
   }
-  const state = own.values.map((v) => g.tmpJs(ctx, g.id(v, ctx)));
+  const state = current.map((v) => g.tmpJs(from, g.id(v, from)));
   return { js: g.at(loc, `${name}(${[...state, ...values].join(', ')})`), rep: 'bool' };
+}
+
+/** Restores an instance's variables in an action. An argument or a replacement may read other variables, which join their state. */
+function inOwnTerms(x: X, own: OwnAction): { readonly action: X; readonly variables: readonly VarSym[]; readonly current: readonly X[] } {
+  const found = new Map<VarSym, { readonly sym: VarSym; readonly value: X }>();
+  const action = new Rewriter((y) => {
+    const variable = ownVariable(own, y) ?? (y.k === 'ref' && y.sym.k === 'var' ? y.sym : undefined);
+    if (variable === undefined) return undefined;
+    const entry = found.get(variable) ?? { sym: { ...variable, index: found.size }, value: y };
+    found.set(variable, entry);
+    return { k: 'ref', sym: entry.sym, loc: y.loc };
+  }).expression(x);
+  return { action, variables: [...found.values()].map(({ sym }) => sym), current: [...found.values()].map(({ value }) => value) };
 }
 
 function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['free']>, outer: Ctx): Finder {

@@ -1,7 +1,6 @@
 /** Resolves names: the parameters of a call, the body of a definition, and the variable that an action assigns. */
 import { nth } from '../../common/cast.ts';
 import type { Arg, Binder, Callee, OpSym, ParamSym, VarSym, X, XOf } from '../../semantics/ir.ts';
-import { primed } from './arguments.ts';
 import { type Closure, type Ctx, type Env, lookup, type OperatorBinding } from './code.ts';
 import { type Gen, unset } from './gen.ts';
 import { isShared } from './state.ts';
@@ -57,9 +56,6 @@ export function passedSymbols(g: Gen, action: X, ctx: Ctx, what: string): Passed
   const values = symbols.map((sym) => {
     if (sym.k !== 'param' || sym.arity > 0)
       throw g.unsupported(`${what} of an action that takes operators, or local definitions, from around it`, action.loc);
-    const binding = lookup(ctx.env, sym)?.binding;
-    if (binding?.k === 'closure' && primed(g.analysis, binding.x, binding.env))
-      throw g.unsupported(`${what} of an action that is given to an instance`, action.loc);
     return g.tmpJs(ctx, g.id({ k: 'ref', sym, loc: action.loc }, ctx));
   });
   return { symbols, values };
@@ -170,6 +166,7 @@ export function follow(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } | undefined {
     return found?.binding.k === 'closure' ? { x: found.binding.x, ctx: { ...ctx, env: found.binding.env } } : undefined;
   }
   if (x.k === 'let') {
+    if (x.defs.length === 0) return { x: x.body, ctx };
     // `LET y == x' IN y`
     const named = x.body.k === 'call' ? x.body.op : undefined;
     const found = x.defs.find((d) => d === named && d.params.length === 0 && !d.recursive);

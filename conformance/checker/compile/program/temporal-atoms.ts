@@ -100,9 +100,7 @@ export class AtomCompiler {
     const sub = this.g.ordinal(x.sub);
     const enabled = this.atom(x.action, scope, `enabled ${sub}`, () => this.ofEnabled(x, scope));
     const test = nth(this.testOf, enabled);
-    // ENABLED in an instance takes its arguments by value, so it may miss a step that primes one of them.
-    const isImplied = x.own === undefined || useOf(this.g, [x.action, x.sub], scope)?.varies === false;
-    const guard = this.isExact && isImplied && nth(this.tests, test).traits.instances === undefined ? test : -1;
+    const guard = this.isExact && nth(this.tests, test).traits.instances === undefined ? test : -1;
     const step: StepFormula = { k: 'angleAction', action: x.action, sub: x.sub, loc: x.loc };
     return { enabled, taken: this.atom(x.action, scope, `angleAction ${sub}`, () => this.ofStep(step, scope, guard)) };
   }
@@ -149,7 +147,7 @@ export class AtomCompiler {
     const derived = own === undefined ? this.derived('state', x, scope) : undefined;
     if (derived !== undefined) return derived;
     const body: Body = {
-      xs: [action, sub, ...(own?.values ?? [])],
+      xs: [action, sub],
       enabled: action.loc,
       assigns: own === undefined,
       compile: (ctx) => (own === undefined ? compileEnabled(g, action, sub, ctx) : genOwnEnabled(g, own, ctx, x.loc).js),

@@ -89,8 +89,6 @@ export function isSameScope(a: Scope, b: Scope): boolean {
 export interface Use {
   readonly shape: string;
   readonly bound: readonly Bound[];
-  /** Whether an argument reads a variable. */
-  readonly varies: boolean;
 }
 
 /** @returns undefined if the expressions use an operator argument or a local definition */
@@ -109,6 +107,5 @@ export function useOf(g: Gen, xs: readonly X[], scope: Scope): Use | undefined {
     });
   };
   if (!xs.every((x) => visit(x, scope))) return undefined;
-  const varies = seen.some((s) => s.k === 'argument' && s.arg.k !== 'opArg' && g.analysis.varies(s.arg));
-  return { shape: shape.join(), bound: seen.filter((s) => s.k === 'value'), varies };
+  return { shape: shape.join(), bound: seen.filter((s) => s.k === 'value') };
 }

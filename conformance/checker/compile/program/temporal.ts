@@ -194,7 +194,7 @@ export class TemporalCompiler {
   /** A state predicate; a constant one is decided at once. */
   private predicate(x: X, negated: boolean, scope: Scope): Formula {
     const { g } = this;
-    if (g.analysis.isStable(x)) {
+    if (g.analysis.isStable(x) && levelIn(x, scope) === 0) {
       const value = scope === undefined ? g.constantOf(x) : constantIn(g, x, scope);
       if (value === TRUE || value === FALSE) return { k: 'const', value: (value === TRUE) !== negated };
     }

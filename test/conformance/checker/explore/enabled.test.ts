@@ -88,7 +88,7 @@ Add == I!CanAdd
 Far == I!CanFar
 Change == I!CanChange <=> x + y < 3
 Given == (I!Can(Next) <=> x + y < 3) /\\ (J(2)!Can(Next) <=> x + y < 3)
-Mixed == I!Also(Next)
+Mixed == I!Also(Next) <=> x + y < 3
 Mod == J(2)!CanInc /\\ J(2)!CanFar /\\ J(3)!CanAdd
 Wrong == I!CanInc
 ====
@@ -133,10 +133,8 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
     expect(refine('SPECIFICATION Fair\nINVARIANT Wrong\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'safety', property: 'Wrong' });
   });
 
-  it('ENABLED of an action that is passed into an instantiated module is reported as unsupported', () => {
-    expect(() => refine('SPECIFICATION Fair\nINVARIANT Mixed\n')).toThrow(
-      /ENABLED of an action that is given to an instance is not supported/,
-    );
+  it('ENABLED of an action that is passed into an instantiated module is independent of the variables that the instance computes', () => {
+    expect(refine('SPECIFICATION Fair\nINVARIANT Mixed\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'ok', distinct: 10 });
   });
 
   it('a refinement check fails if the abstract specification requires fairness and the concrete one has none', () => {

@@ -1,4 +1,4 @@
-/** Small projects in which modules, overrides and temporal formulas meet. Where both tools give a verdict, it is that of TLC of April 2026. */
+/** Small projects in which modules, overrides and temporal formulas meet. Where TLC of April 2026 gives a verdict, it is the same, unless a comment says otherwise. */
 
 export interface Row {
   readonly title: string;
@@ -257,7 +257,29 @@ export const MODULES: readonly Row[] = [
     title: "a nested module's ENABLED reads a variable from around it",
     text: "---- MODULE In ----\nVARIABLE v\nCan == ENABLED (x < 3 /\\ v' = v)\n====\nI == INSTANCE In WITH v <- 5 - x\nInv == I!Can",
     config: 'INVARIANT Inv',
-    answer: 'unsupported',
+    answer: 'ok',
+  },
+  {
+    // TLC evaluates 3 = 3 + 1 and passes, against Specifying Systems, 17.8.
+    title: "an instance's ENABLED is under a LET, and its variable is a constant",
+    text: 'I == INSTANCE Lib WITH v <- 3\nInv == x > 0 => ~I!Can',
+    modules: { Lib: "EXTENDS Naturals\nVARIABLE v\nCan == LET Up == v' = v + 1 IN ENABLED Up" },
+    config: 'INVARIANT Inv',
+    answer: 'safety',
+  },
+  {
+    title: 'an instance passes its own action to a helper for fairness',
+    text: 'I == INSTANCE Lib WITH v <- x + 1\nP == I!Fair',
+    modules: { Lib: "EXTENDS Naturals\nVARIABLE v\nWeak(A) == WF_v(A)\nFair == Weak(v < 4 /\\ v' = v + 1)" },
+    config: 'PROPERTY P',
+    answer: 'liveness',
+  },
+  {
+    title: "an instance's ENABLED primes a variable that is passed to it",
+    text: 'I == INSTANCE Lib WITH v <- x + 1\nInv == x > 0 => ~I!Can',
+    modules: { Lib: "EXTENDS Naturals\nVARIABLE v\nUp(a) == ENABLED (a' = a + 1)\nCan == Up(v)" },
+    config: 'INVARIANT Inv',
+    answer: 'safety',
   },
   {
     title: 'an instantiated module has a level error',
