@@ -55,7 +55,7 @@ export class Interpreter extends Evaluator {
     if (own === undefined) return this.solve(nth(x.args, 0), env, goal, undefined, () => true);
     // The variables of an instance have next values of their own, whatever is substituted for them.
     const from = own.variables.reduce((state, variable, i) => assign(state, variable, this.value(nth(own.values, i), env, step)), step.now);
-    const term = inOwnTerms(own, env);
+    const term = inOwnTerms(this.names, own, env);
     return this.solve(term.x, term.env, { from, size: own.variables.length, isOpen: true }, undefined, () => true);
   }
 

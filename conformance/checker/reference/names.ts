@@ -63,13 +63,17 @@ export function bindLet({ defs }: XOf<'let'>, outer: Env): Env {
   return env;
 }
 
-const rewriters = new WeakMap<OwnAction, Rewriter>();
+const rewriters = new WeakMap<OwnAction, Map<string, Rewriter>>();
 
 /** The action of an ENABLED and the arguments around it, with the instance's variables in place of their substitutes. */
-export function inOwnTerms(own: OwnAction, env: Env): Term {
-  const restore = (x: X, sym = ownVariable(own, x)): X | undefined => sym && { k: 'ref', sym, loc: x.loc };
-  const rewriter = rewriters.get(own) ?? new Rewriter((x) => restore(x));
-  rewriters.set(own, rewriter);
+export function inOwnTerms(names: Names, own: OwnAction, env: Env): Term {
+  const renamed = own.values
+    .map((value) => names.behind(value, env).x)
+    .map((x) => (x.k === 'ref' && x.sym.k === 'var' ? x.sym : undefined));
+  const restore = (x: X, sym = ownVariable(own, renamed, x)): X | undefined => sym && { k: 'ref', sym, loc: x.loc };
+  const [known, key] = [rewriters.get(own) ?? new Map<string, Rewriter>(), renamed.map((v) => v?.name).join()];
+  const rewriter = known.get(key) ?? new Rewriter((x) => restore(x));
+  rewriters.set(own, known.set(key, rewriter));
   const copies = new Map<Env, Env>();
   const copy = (at: Env): Env => {
     if (at === undefined || copies.has(at)) return copies.get(at);

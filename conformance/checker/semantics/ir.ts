@@ -90,10 +90,12 @@ export interface OwnAction {
   readonly values: readonly X[];
 }
 
-/** The instance's variable that a node stands for. As in TLC, a variable that is only renamed is the same inside and outside. */
-export function ownVariable({ variables, values }: OwnAction, x: X): VarSym | undefined {
-  const isSame = (value: X): boolean => value.k === 'ref' && x.k === 'ref' && value.sym.k === 'var' && value.sym === x.sym;
-  return variables[values.indexOf(x)] ?? variables[values.findIndex(isSame)];
+/**
+ * The instance's variable that a node stands for. As in TLC, a variable that is only renamed is the same inside and outside.
+ * @param renamed for each substitute, the variable that it is, if any
+ */
+export function ownVariable({ variables, values }: OwnAction, renamed: readonly (VarSym | undefined)[], x: X): VarSym | undefined {
+  return variables[values.indexOf(x)] ?? (x.k === 'ref' && x.sym.k === 'var' ? variables[renamed.indexOf(x.sym)] : undefined);
 }
 
 /** The action whose steps an ENABLED looks for. */

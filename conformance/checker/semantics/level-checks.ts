@@ -23,6 +23,7 @@ export function checkLevels(
     else if (x.k === 'call') checkCall(x, known);
     else if (x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness') {
       if (levelOf(x.sub) > 1) fail(`The subscript of ${SUBSCRIPTED[x.k]} has a prime`, x.loc);
+      if (levelOf(x.action) === 3) fail(`The A of ${SUBSCRIPTED[x.k]} is a temporal formula`, x.loc);
     } else if (x.k === 'quant' && levelOf(x) === 3) {
       const bound = x.bounds.find((b) => levelOf(b.set) === 2);
       if (bound !== undefined) fail('The set of a quantified temporal formula has a prime', bound.set.loc);
@@ -95,6 +96,7 @@ function fail(message: string, loc: Loc): never {
 }
 
 function checkPrimitive({ op, args, loc }: XOf<'prim'>): void {
+  if ((op === 'ENABLED' || op === '\\cdot') && args.some((a) => levelOf(a) === 3)) fail(`${op} is applied to a temporal formula`, loc);
   const isPrime = op === "'" || op === 'UNCHANGED';
   const action = args.find((a) => (isPrime ? levelOf(a) >= 2 : levelOf(a) === 2));
   if (action === undefined) return;

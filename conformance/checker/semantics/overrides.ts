@@ -79,11 +79,9 @@ export class Overrides {
     if (sym === undefined && (line.module ?? this.module.name) === this.module.name)
       return refuse(`gives a value to ${name}, which is no constant or definition of module ${this.module.name}`);
     if (sym === undefined) return refuse(`replaces ${name} of module ${line.module}, which does not define it`);
-    // TLC refuses such a chain.
-    const isChain = line.module === undefined && replacements.some((other) => other.module === undefined && other.name === line.by);
-    if (isChain)
-      this.warnings.push(`${formatLoc(loc)}: the configuration replaces ${line.by} too, but ${name} gets the original ${line.by}`);
-    const by = (isChain ? undefined : this.ofNode.get(found.k === 'const' ? found : (originOf(found)?.node ?? ''))) ?? found;
+    if (replacements.some((other) => other.module === line.module && other.name === line.by))
+      return refuse(`replaces ${name} by ${line.by}, which is replaced itself`);
+    const by = this.ofNode.get(found.k === 'const' ? found : (originOf(found)?.node ?? '')) ?? found;
     if (sym.k === 'const' && this.values.delete(sym))
       this.warnings.push(`${formatLoc(loc)}: the configuration replaces ${name}, so the value that it gives to ${name} is ignored`);
     if (by.k === 'op') return this.set(line, sym, by);

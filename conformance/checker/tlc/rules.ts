@@ -18,7 +18,6 @@ type Rule =
   | 'noNext'
   | 'noNextState'
   | 'notConstant'
-  | 'replacedAlready'
   | 'stackOverflow'
   | 'actionLevel'
   | 'boxLevel'
@@ -82,11 +81,7 @@ function bodyNamed({ module }: Model, name: string): X | undefined {
 const SEARCH_KEYS: ReadonlySet<string> = new Set(['diameter', 'distinct', 'generated', 'queue', 'level', 'action']);
 
 function checkReplacements(model: Model, { replacements }: Config): void {
-  const inRoot = replacements.filter((r) => r.module === undefined);
-  const chained = inRoot.find(({ by }) => inRoot.some(({ name }) => name === by));
-  if (chained !== undefined)
-    throw new RuleViolation('replacedAlready', `${chained.by} cannot replace ${chained.name}, because it is replaced itself`, chained.loc);
-  for (const { name, by, loc } of inRoot) {
+  for (const { name, by, loc } of replacements) {
     const body = bodyNamed(model, by);
     const [key] = body?.k === 'call' && body.op.k === 'op' && body.op.native === 'TLC!TLCGet' ? body.args : [];
     if (model.module.constants.some((c) => c.name === name) && key?.k === 'str' && SEARCH_KEYS.has(key.value))

@@ -128,6 +128,7 @@ export function evaluationCode(error: TlaError): number {
 }
 
 const MODEL: Patterns = [
+  [/which is replaced itself$/, CODE.replacedAlready],
   [/^The configuration gives no value to the constant/, CODE.noValue],
   [/^The configuration replaces \S+ by \S+, which module/, CODE.wrongReplacement],
   [/^\S+ has \w+ arguments?, but \S+, which is to replace it/, CODE.wrongArguments],

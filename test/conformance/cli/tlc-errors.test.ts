@@ -236,7 +236,7 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     'One == 1\nTwo == 2\nNext == Step\n',
     'INIT Init NEXT Next CONSTANT One <- Two Two <- One',
     151,
-    'Two cannot replace One',
+    'replaces One by Two, which is replaced itself',
   ],
   ['a constraint on steps', "Act == x' = x\nNext == Step\n", 'INIT Init NEXT Next CONSTRAINT Act', 75, 'The constraint Act'],
   ['an infinite set for a variable', "Next == x' \\in Nat /\\ y' = y\n", 'INIT Init NEXT Next', 75, 'Cannot list the elements of Nat'],

@@ -5,7 +5,7 @@ import { type OwnAction, ownVariable, searched, type VarSym, type X, type XOf } 
 import { Rewriter } from '../../semantics/rewrite.ts';
 import { type Code, type Ctx, hasTwoStates, lookup } from '../generator/code.ts';
 import { type Gen, NO_VALUE_YET } from '../generator/gen.ts';
-import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from '../generator/names.ts';
+import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
 import { link } from '../generator/runtime.ts';
 import { plainLayout } from '../runtime/layout.ts';
 import { ActionCompiler } from './actions.ts';
@@ -63,9 +63,11 @@ function isComplete(g: Gen, { assigned }: Ctx): boolean {
 /** Compiles ENABLED for an action of an instance whose variables are substituted. Those variables get a separate state. */
 export function genOwnEnabled(g: Gen, own: OwnAction, from: Ctx, loc: Loc): Code {
   const { x: closed, ctx } = enclosed(g, searched(own), from, false);
-  const { action, variables, current } = inOwnTerms(closed, own);
+  const renamed = own.values.map((value) => variableOf(g, value, from));
+  const { action, variables, current } = inOwnTerms(closed, own, renamed);
   const { symbols, values } = passedSymbols(g, action, ctx, 'ENABLED');
-  const key = `enabled own ${g.ordinal(closed.k === 'angleAction' ? closed.action : closed)} ${own.sub && g.ordinal(own.sub)}`;
+  const parts = closed.k === 'angleAction' ? [closed.action, closed.sub] : [closed];
+  const key = `enabled own ${[...parts, ...own.values].map((x) => g.ordinal(x))} ${renamed.map((v) => v?.index)}`;
   let name = g.functions.get(key);
   if (name === undefined) {
     const model = { ...g.model, module: { ...g.model.module, variables } };
@@ -85,10 +87,14 @@ export function genOwnEnabled(g: Gen, own: OwnAction, from: Ctx, loc: Loc): Code
 }
 
 /** Restores an instance's variables in an action. An argument or a replacement may read other variables, which join their state. */
-function inOwnTerms(x: X, own: OwnAction): { readonly action: X; readonly variables: readonly VarSym[]; readonly current: readonly X[] } {
+function inOwnTerms(
+  x: X,
+  own: OwnAction,
+  renamed: readonly (VarSym | undefined)[],
+): { readonly action: X; readonly variables: readonly VarSym[]; readonly current: readonly X[] } {
   const found = new Map<VarSym, { readonly sym: VarSym; readonly value: X }>();
   const action = new Rewriter((y) => {
-    const variable = ownVariable(own, y) ?? (y.k === 'ref' && y.sym.k === 'var' ? y.sym : undefined);
+    const variable = ownVariable(own, renamed, y) ?? (y.k === 'ref' && y.sym.k === 'var' ? y.sym : undefined);
     if (variable === undefined) return undefined;
     const entry = found.get(variable) ?? { sym: { ...variable, index: found.size }, value: y };
     found.set(variable, entry);

@@ -162,6 +162,12 @@ export const OVERRIDES: readonly Row[] = [
     answer: 'ok',
   },
   {
+    title: 'a replacement is replaced itself',
+    text: 'A == 1\nB == 2\nC == 3',
+    config: 'CONSTANT A <- B B <- C',
+    answer: 'config',
+  },
+  {
     title: 'an invariant is replaced by an action',
     text: "Ok == TRUE\nStays == x' = x\nInv == x >= 0 /\\ Ok",
     config: 'CONSTANT Ok <- Stays INVARIANT Inv',
@@ -282,6 +288,13 @@ export const MODULES: readonly Row[] = [
     answer: 'safety',
   },
   {
+    title: 'a variable is an argument of an instance, and is in the subscript that is passed to it',
+    text: 'I(a) == INSTANCE Lib WITH v <- a\nS == Spec /\\ I(x)!Fair(<<x>>)\nP == <>(x = 2)',
+    modules: { Lib: "EXTENDS Naturals\nVARIABLE v\nFair(s) == WF_s(v < 2 /\\ v' = v + 1)" },
+    config: 'SPECIFICATION S PROPERTY P',
+    answer: 'ok',
+  },
+  {
     title: 'an instantiated module has a level error',
     text: 'I == INSTANCE Lib',
     modules: { Lib: "VARIABLE x\nBad == [](x' = x)" },
@@ -321,6 +334,8 @@ export const TEMPORAL: readonly Row[] = [
     config: 'SPECIFICATION Spec PROPERTY P',
     answer: 'ok',
   },
+  { title: 'a temporal formula stands under ENABLED', text: 'P == ENABLED <>(x = 1)', config: '', answer: 'parse' },
+  { title: 'a temporal formula stands in a step', text: 'P == [][<>(x = 1)]_x', config: '', answer: 'parse' },
   { title: 'a primed parameter stands under []', text: "Same(v) == v' = v\nP == <>[]Same(x)", config: 'PROPERTY P', answer: 'parse' },
   { title: 'an invariant primes a parameter', text: 'Same(v) == UNCHANGED v\nInv == Same(x)', config: 'INVARIANT Inv', answer: 'config' },
   {
