@@ -1,4 +1,5 @@
 /** Levels of expressions (Specifying Systems, 17.2): 0 constant, 1 state, 2 action, 3 temporal. They are computed once all names are resolved. */
+import { RecursiveMemo } from '../common/memo.ts';
 import { boundBy, type Callee, forEachChild, type OpSym, type ParamSym, type X, type XOf } from './ir.ts';
 
 /** The level of an expression is the highest of `level` and the levels of the arguments for `params`. */
@@ -13,10 +14,13 @@ const STATE: Level = { level: 1, params: [] };
 const TEMPORAL: ReadonlySet<string> = new Set(['[]', '<>', '~>', '-+->']);
 
 const levels = new WeakMap<X, Level>();
+let memo = new RecursiveMemo(compute, CONSTANT, levels);
 
 /** The level of an expression. @param ofParameter the level of a free parameter's argument, which is otherwise constant */
 export function levelOf(x: X, ofParameter?: (sym: ParamSym) => number): number {
-  const { level, params } = levels.get(x) ?? new Computation().of(x);
+  // A stack overflow leaves a computation open.
+  if (!memo.isIdle) memo = new RecursiveMemo(compute, CONSTANT, levels);
+  const { level, params } = memo.of(x);
   return ofParameter === undefined ? level : params.reduce((most, sym) => Math.max(most, ofParameter(sym)), level);
 }
 
@@ -34,67 +38,31 @@ function without(of: Level, bound: readonly Callee[]): Level {
   return bound.length === 0 || of.params.length === 0 ? of : { ...of, params: of.params.filter((sym) => !bound.includes(sym)) };
 }
 
-class Computation {
-  /** Results that lack the contribution of an unfinished recursive definition, which is at depth `until`. */
-  private readonly begun: Map<X, { readonly result: Level; readonly until: number }> = new Map();
-  private readonly order: X[] = [];
-  private depth = 0;
-  private until = Infinity;
+function compute(x: X): Level {
+  if (x.k === 'ref') return x.sym.k === 'var' ? STATE : x.sym.k === 'param' ? { level: 0, params: [x.sym] } : CONSTANT;
+  // A LET definition counts only where it is used.
+  if (x.k === 'let') return memo.of(x.body);
+  if (x.k === 'call') return ofCall(x);
+  // ENABLED A is a state predicate, whatever A is.
+  if (x.k === 'prim' && x.op === 'ENABLED') return STATE;
+  let parts = CONSTANT;
+  forEachChild(x, (part) => {
+    parts = join(parts, memo.of(part));
+  });
+  return join(without(parts, boundBy(x)), { level: leastLevel(x, parts), params: [] });
+}
 
-  of(x: X): Level {
-    const known = levels.get(x);
-    if (known !== undefined) return known;
-    const begun = this.begun.get(x);
-    this.until = Math.min(this.until, begun?.until ?? Infinity);
-    if (begun !== undefined) return begun.result;
-    const { depth, until } = this;
-    const first = this.order.push(x) - 1;
-    this.begun.set(x, { result: CONSTANT, until: depth });
-    this.depth = depth + 1;
-    this.until = Infinity;
-    const result = this.compute(x);
-    this.depth = depth;
-    if (this.until < depth) this.begun.set(x, { result, until: this.until });
-    else {
-      levels.set(x, result);
-      while (this.order.length > first) this.begun.delete(this.order.pop() ?? x);
-    }
-    this.until = this.until < depth ? Math.min(this.until, until) : until;
-    return result;
-  }
+function ofCall({ op, args }: XOf<'call'>): Level {
+  const own = ofOperator(op);
+  // Every argument counts if the body is unknown, built in, or still open because it is recursive.
+  const body = op.k === 'op' && op.body !== undefined && op.native === undefined && !op.recursive ? levels.get(op.body) : undefined;
+  const counted = args.filter((_, i) => body === undefined || (op.k === 'op' && body.params.some((sym) => sym === op.params[i])));
+  return counted.reduce((sum, arg) => join(sum, arg.k === 'opArg' ? ofOperator(arg.op) : memo.of(arg)), own);
+}
 
-  private compute(x: X): Level {
-    if (x.k === 'ref') return x.sym.k === 'var' ? STATE : x.sym.k === 'param' ? { level: 0, params: [x.sym] } : CONSTANT;
-    // A LET definition counts only where it is used.
-    if (x.k === 'let') return this.of(x.body);
-    if (x.k === 'call') return this.ofCall(x);
-    // ENABLED A is a state predicate, whatever A is.
-    if (x.k === 'prim' && x.op === 'ENABLED') return STATE;
-    let parts = CONSTANT;
-    forEachChild(x, (part) => {
-      parts = join(parts, this.of(part));
-    });
-    return join(without(parts, boundBy(x)), { level: leastLevel(x, parts), params: [] });
-  }
-
-  private ofCall({ op, args }: XOf<'call'>): Level {
-    const isKnown = op.k === 'op' && op.body !== undefined && op.native === undefined && !this.isOpen(op);
-    const counted = isKnown && op.body !== undefined ? this.of(op.body).params : undefined;
-    return args.reduce((sum, arg, i) => {
-      if (counted !== undefined && op.k === 'op' && !counted.some((sym) => sym === op.params[i])) return sum;
-      return join(sum, arg.k === 'opArg' ? this.ofOperator(arg.op) : this.of(arg));
-    }, this.ofOperator(op));
-  }
-
-  /** As in SANY, every argument of a recursive operator counts. */
-  private isOpen(op: OpSym): boolean {
-    return op.recursive || (op.body !== undefined && this.begun.has(op.body));
-  }
-
-  private ofOperator(op: Callee): Level {
-    if (op.k === 'param') return { level: 0, params: [op] };
-    return op.k === 'const' || op.body === undefined ? CONSTANT : without(this.of(op.body), op.params);
-  }
+function ofOperator(op: Callee): Level {
+  if (op.k === 'param') return { level: 0, params: [op] };
+  return op.k === 'const' || op.body === undefined ? CONSTANT : without(memo.of(op.body), op.params);
 }
 
 function leastLevel(x: X, parts: Level): number {

@@ -1,7 +1,7 @@
 /** Gives expressions keys. Two expressions with the same key have the same value, but two with the same value may have different keys. */
 import type { Gen } from '../compile/generator/gen.ts';
-import { bindingOf, entered, type Scope } from '../compile/program/temporal-scope.ts';
 import { type Arg, boundBy, type Callee, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
+import { bindingOf, entered, type Scope } from '../semantics/unfolding.ts';
 
 /** The variables of the enclosing quantifiers, outermost first. */
 type Bound = readonly Callee[];

@@ -5,11 +5,11 @@
 import { nth } from '../common/cast.ts';
 import type { Gen } from '../compile/generator/gen.ts';
 import { always, both, either, eventually, type Formula, TemporalCompiler } from '../compile/program/temporal.ts';
-import { bindingOf, constantIn, entered, type Scope } from '../compile/program/temporal-scope.ts';
+import { constantIn, someArgument } from '../compile/program/temporal-scope.ts';
 import type { X, XOf } from '../semantics/ir.ts';
+import { bindingOf, entered, type Scope } from '../semantics/unfolding.ts';
 import { FALSE, TRUE } from '../values/heap.ts';
 import { Keys } from './keys.ts';
-import { someArgument } from './scopes.ts';
 
 /** After this many connectives and definitions, the remaining parts become atoms. */
 const MAX_PARTS = 2000;

@@ -5,13 +5,12 @@
 
 import { decisiveVariables } from '../compile/actions/possible.ts';
 import type { Analysis } from '../compile/analysis/analysis.ts';
-import type { Scope } from '../compile/program/temporal-scope.ts';
-import { entered, levelIn } from '../compile/program/temporal-scope.ts';
+import { someArgument } from '../compile/program/temporal-scope.ts';
 import { isStandardText } from '../modules/index.ts';
 import type { Named, OpSym, X, XOf } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
-import { meaningOf, someArgument } from './scopes.ts';
+import { entered, levelIn, meaningOf, type Scope } from '../semantics/unfolding.ts';
 
 /** Where a formula is evaluated. */
 export type Time = 'initial' | 'state' | 'step';

@@ -1,4 +1,5 @@
 /** Static analysis of expressions, such as the variables that they read and their side effects. Results are memoized. */
+import { RecursiveMemo } from '../../common/memo.ts';
 import { boundBy, type Callee, calledBy, forEachChild, isLocal, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import type { Effects, RunOptions } from '../../semantics/run.ts';
@@ -86,7 +87,7 @@ const NOTHING: Info = {
 export class Analysis {
   private readonly model: Model;
   private readonly effects: Effects | undefined;
-  private readonly infos: WeakMap<X, Info> = new WeakMap();
+  private readonly infos: RecursiveMemo<X, Info> = new RecursiveMemo((x) => this.compute(x), NOTHING);
   private readonly sizes: WeakMap<X, number> = new WeakMap();
   private readonly primes: WeakMap<X, boolean> = new WeakMap();
   private readonly searching: WeakMap<X, boolean> = new WeakMap();
@@ -96,11 +97,6 @@ export class Analysis {
   private readonly loopSets: WeakMap<X, boolean> = new WeakMap();
   private readonly strict: Map<OpSym, ReadonlySet<number>> = new Map();
   private readonly selfRecursive: Map<OpSym, boolean> = new Map();
-  /** Provisional results. Each depends on the unfinished expression at depth `until`. */
-  private readonly begun: Map<X, { readonly info: Info; readonly until: number }> = new Map();
-  private readonly order: X[] = [];
-  private depth = 0;
-  private until = Infinity;
 
   constructor(model: Model) {
     this.model = model;
@@ -111,7 +107,7 @@ export class Analysis {
   fits(other: Model): boolean {
     const { model } = this;
     const parts = ['heap', 'values'] as const;
-    return this.depth === 0 && this.effects === other.run.outside?.effects && parts.every((part) => model[part] === other[part]);
+    return this.infos.isIdle && this.effects === other.run.outside?.effects && parts.every((part) => model[part] === other[part]);
   }
 
   /** Whether it is a constant expression without free parameters, so that it has the same value everywhere. */
@@ -158,27 +154,7 @@ export class Analysis {
   }
 
   private info(x: X): Info {
-    const known = this.infos.get(x);
-    if (known !== undefined) return known;
-    if (x.k === 'num' || x.k === 'str' || x.k === 'bool') return NOTHING;
-    const begun = this.begun.get(x);
-    this.until = Math.min(this.until, begun?.until ?? Infinity);
-    if (begun !== undefined) return begun.info;
-    const { depth, until } = this;
-    const first = this.order.push(x) - 1;
-    this.begun.set(x, { info: NOTHING, until: depth });
-    this.depth = depth + 1;
-    this.until = Infinity;
-    const info = this.compute(x);
-    this.depth = depth;
-    if (this.until < depth) this.begun.set(x, { info, until: this.until });
-    else {
-      this.infos.set(x, info);
-      // Drop the provisional results that depended on this expression. They are recomputed on demand.
-      while (this.order.length > first) this.begun.delete(this.order.pop() ?? x);
-    }
-    this.until = this.until < depth ? Math.min(this.until, until) : until;
-    return info;
+    return x.k === 'num' || x.k === 'str' || x.k === 'bool' ? NOTHING : this.infos.of(x);
   }
 
   private compute(x: X): Info {

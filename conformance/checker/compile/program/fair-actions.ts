@@ -1,11 +1,12 @@
 /** Recognises an action of a temporal formula as a part of the next-state relation. The search then knows when it is enabled and when it is taken. */
 import type { X } from '../../semantics/ir.ts';
+import { bindingOf, type Scope } from '../../semantics/unfolding.ts';
 import { type ActionInstance, type EvaluateIn, splitActions } from '../actions/split.ts';
 import type { Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { follow } from '../generator/names.ts';
 import { evaluateConstant } from './evaluate.ts';
-import { bindingOf, constantIn, type Scope } from './temporal-scope.ts';
+import { constantIn } from './temporal-scope.ts';
 
 /** An action that is the disjunction of some action instances, in the states that satisfy `guard`. */
 export interface PartOfNext {

@@ -5,6 +5,7 @@
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import type { X, XOf } from '../../semantics/ir.ts';
+import type { Bound, Scope } from '../../semantics/unfolding.ts';
 import { K_LAZY } from '../../values/heap.ts';
 import { compileEnabled, genOwnEnabled, refusal } from '../actions/enabled.ts';
 import type { ActionInstance } from '../actions/split.ts';
@@ -12,7 +13,7 @@ import { anyChanged } from '../generator/arguments.ts';
 import { type Code, type Ctx, NO_CACHES } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { NextParts, variablesOfSubscript } from './fair-actions.ts';
-import { type Bound, environment, isSameScope, type Scope, useOf } from './temporal-scope.ts';
+import { environment, isSameScope, useOf } from './temporal-scope.ts';
 
 /** A test of the program's current state, or of the step to its next state. Evaluating a test of a state may overwrite the next state. */
 export interface Test {

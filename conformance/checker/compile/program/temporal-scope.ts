@@ -1,31 +1,12 @@
-/** The parameters, bound variables and local definitions that are in scope within a temporal formula. */
-import { nth } from '../../common/cast.ts';
-import type { Arg, Callee, ParamSym, X, XOf } from '../../semantics/ir.ts';
-import { levelOf } from '../../semantics/levels.ts';
+/** Compiles and compares the scopes within a temporal formula. */
+import type { X } from '../../semantics/ir.ts';
+import { type Argument, asExpression, type Bound, bindingOf, type Scope } from '../../semantics/unfolding.ts';
+import type { Analysis } from '../analysis/analysis.ts';
 import { bindLet } from '../expressions/expr.ts';
 import { type Code, type Ctx, type Env, konst } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { operatorBinding } from '../generator/names.ts';
 import { evaluateConstant } from './evaluate.ts';
-
-/** A bound variable with one element of its set. */
-export interface Bound {
-  readonly k: 'value';
-  readonly sym: ParamSym;
-  readonly value: number;
-  readonly outer: Scope;
-}
-
-interface Argument {
-  readonly k: 'argument';
-  readonly sym: ParamSym;
-  readonly arg: Arg;
-  readonly within: Scope;
-  level?: number;
-  readonly outer: Scope;
-}
-
-export type Scope = undefined | Bound | Argument | { readonly k: 'let'; readonly x: XOf<'let'>; readonly outer: Scope };
 
 /** Converts a scope for the compiler of expressions. @param codes replaces the values of some bound variables */
 export function environment(g: Gen, scope: Scope, ctx: Ctx, codes?: ReadonlyMap<Bound, Code>): Env | undefined {
@@ -42,42 +23,6 @@ export function environment(g: Gen, scope: Scope, ctx: Ctx, codes?: ReadonlyMap<
 /** The value of an expression, or undefined if it depends on the state. */
 export function constantIn(g: Gen, x: X, scope: Scope): number | undefined {
   return evaluateConstant(g, x, (inner, ctx) => environment(inner, scope, ctx));
-}
-
-export function bindingOf(scope: Scope, sym: ParamSym): Bound | Argument | undefined {
-  for (let s = scope; s !== undefined; s = s.outer) if (s.k !== 'let' && s.sym === sym) return s;
-  return undefined;
-}
-
-/** The level of an expression, with the arguments that its parameters stand for. */
-export function levelIn(x: X, scope: Scope): number {
-  return levelOf(x, (sym) => {
-    const found = bindingOf(scope, sym);
-    if (found?.k !== 'argument') return 0;
-    const { arg, within } = found;
-    found.level ??= levelIn(arg.k === 'opArg' ? { k: 'call', op: arg.op, args: [], loc: arg.loc } : arg, within);
-    return found.level;
-  });
-}
-
-/** The body of a LET or of a called definition, or the argument of a parameter, with its scope. It is undefined for other expressions. */
-export function entered(x: X, scope: Scope): { readonly x: X; readonly scope: Scope } | undefined {
-  if (x.k === 'let') return { x: x.body, scope: { k: 'let', x, outer: scope } };
-  if (x.k === 'ref') {
-    const found = x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
-    return found?.k === 'argument' && found.arg.k !== 'opArg' ? { x: found.arg, scope: found.within } : undefined;
-  }
-  if (x.k !== 'call') return undefined;
-  const { op, home } = operatorIn(x.op, scope);
-  if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive) return undefined;
-  const inner = op.params.reduce<Scope>((outer, sym, i) => ({ k: 'argument', sym, arg: nth(x.args, i), within: scope, outer }), home);
-  return { x: op.body, scope: inner };
-}
-
-/** The operator behind a parameter. Its body sees the names of the place that passed it, and not those of the call. */
-function operatorIn(op: Callee, scope: Scope): { readonly op: Callee; readonly home: Scope } {
-  const found = op.k === 'param' ? bindingOf(scope, op) : undefined;
-  return found?.k === 'argument' && found.arg.k === 'opArg' ? operatorIn(found.arg.op, found.within) : { op, home: scope };
 }
 
 export function isSameScope(a: Scope, b: Scope): boolean {
@@ -108,4 +53,15 @@ export function useOf(g: Gen, xs: readonly X[], scope: Scope): Use | undefined {
   };
   if (!xs.every((x) => visit(x, scope))) return undefined;
   return { shape: shape.join(), bound: seen.filter((s) => s.k === 'value') };
+}
+
+/** Whether `test` holds for the expression, or for an argument that it uses. */
+export function someArgument(analysis: Analysis, x: X, scope: Scope, test: (x: X, scope: Scope) => boolean): boolean {
+  if (test(x, scope)) return true;
+  return analysis.parameters(x).some((sym) => {
+    const found = sym.k === 'param' ? bindingOf(scope, sym) : undefined;
+    if (found?.k !== 'argument') return false;
+    const { arg, within } = found;
+    return someArgument(analysis, asExpression(arg), within, test);
+  });
 }

@@ -4,11 +4,12 @@
  */
 import { type Loc, TlaError } from '../../common/errors.ts';
 import type { X, XOf } from '../../semantics/ir.ts';
+import { entered, levelIn, type Scope } from '../../semantics/unfolding.ts';
 import { FALSE, TRUE } from '../../values/heap.ts';
 import { type ActionInstance, boundTo, separate } from '../actions/split.ts';
 import type { Gen } from '../generator/gen.ts';
 import { AtomCompiler, type Atoms } from './temporal-atoms.ts';
-import { constantIn, entered, levelIn, type Scope } from './temporal-scope.ts';
+import { constantIn } from './temporal-scope.ts';
 
 /** A temporal formula in negation normal form: only atoms are negated. */
 export type Formula =
