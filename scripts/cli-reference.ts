@@ -20,6 +20,7 @@ const HEAD = `# The \`lockstep\` command
 
 In a clone of the repository, \`npm run lockstep -- COMMAND ...\` builds and runs the command. In a project that depends on the package, use
 \`npx lockstep COMMAND ...\`. Every command accepts \`--help\`.
+An option that cannot take effect is refused or gets a warning. If an option is given twice and is not repeatable, its last value is used, with a warning.
 Commands in the output start with the form that works in the current folder. A wrapper script can set \`LOCKSTEP_COMMAND\` to its own name instead.
 The \`command\` fields of \`--json\` always start with \`lockstep\`.
 `;

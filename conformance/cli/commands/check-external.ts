@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
-import { type Config, orUndefined, parseConfig, usageError } from '../../checker/index.ts';
+import { type Config, loadModel, orUndefined, parseConfig, usageError } from '../../checker/index.ts';
 import type { Answer, ByName, Engine, Question } from '../../engines/index.ts';
 import { amended, openEngine } from '../../engines/index-node.ts';
 import { ENGINE_TITLES, namedSubject, type Parts } from '../../runner/index.ts';
@@ -41,12 +41,18 @@ export async function externalTask(host: Host, spec: string, given: CheckFlags):
       files,
       subject: namedSubject(basename(files.spec.path, '.tla'), files, said, { steps: simulate?.depth, deadlock: flags.deadlock }),
       command: shellLine(simulate !== undefined && flags.seed === undefined ? [...host.argv, '--seed', String(simulate.seed)] : host.argv),
+      // Neither engine mentions a value for an unknown name. Only TLC evaluates _PERIODIC.
+      warnings: configWarnings(files).filter((text) => symbolic || !text.includes('_PERIODIC')),
       close: remove,
     };
   } catch (error) {
     remove();
     throw error;
   }
+}
+
+function configWarnings({ spec, config, read }: SpecFiles): readonly string[] {
+  return orUndefined(() => loadModel(spec, config, read).warnings) ?? [];
 }
 
 /** Apalache defaults to Init and Next, and applies no constraint or reduction. */

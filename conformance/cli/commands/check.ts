@@ -131,7 +131,7 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option(
       '--inv <names>',
-      'like --invariant, with names separated by commas; Apalache also accepts action invariants',
+      'like --invariant, with names separated by commas; repeatable; Apalache also accepts action invariants',
       repeated(nameList('--inv')),
     )
     .option(

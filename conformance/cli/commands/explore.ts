@@ -68,7 +68,7 @@ export function registerExplore(program: Command, host: Host): void {
     .option('--next <name>', 'the next-state relation; overrides the configuration')
     .option('--spec <name>', 'a temporal formula, such as Spec, that defines the initial states and the steps')
     .option('--invariant <name>', 'check this invariant instead of the configured invariants; repeatable', repeated(String))
-    .option('--inv <names>', 'like --invariant, with names separated by commas', repeated(nameList('--inv')))
+    .option('--inv <names>', 'like --invariant, with names separated by commas; repeatable', repeated(nameList('--inv')))
     .option('--property <name>', 'check this property instead of the configured properties; repeatable', repeated(String))
     .option('--constant <N=value>', 'set a constant, such as N=3; repeatable', repeated(String))
     .option('--port <port>', 'the port to serve the page on; 0 picks a free port', naturalNumber('--port'), PORT)

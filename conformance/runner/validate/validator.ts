@@ -11,6 +11,7 @@ import { propertyTitle } from '../project/properties.ts';
 import { Checks } from './checks.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
 import { eventName, foreignTurn, timeFields } from './foreign.ts';
+import { matches } from './json.ts';
 import type { ObjectLine } from './lines.ts';
 import type { Event, Log, Turn } from './log.ts';
 import { type Near, Network } from './network.ts';
@@ -355,7 +356,9 @@ export class Validator {
         const left = this.explainer.left(process.id, state, event);
         if (left === undefined) {
           this.checkKnown(process, event);
-          continue;
+          if (shown === undefined || matches(this.spec.heap, event.seen, shown.record)) continue;
+          this.reportExplained(process, events, steps);
+          throw this.unexplained(process, event, 'the server did not take this action, but the line shows a changed state', {});
         }
         this.reportExplained(process, events, steps);
         const differences = this.explainer.differences(event, left, shown);

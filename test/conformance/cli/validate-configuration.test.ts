@@ -127,6 +127,18 @@ describe('the fields that a line leaves out', () => {
     expect(await change('{}', set, [], [1, 1])).toMatchObject({ code: 20 });
   });
 
+  it.each([
+    [0, 0],
+    [1, 20],
+  ])('a declined action that shows x = %i exits with %i', async (x, code) => {
+    const body = 'Init == x = 0 /\\ y = 0\nTraceStep(i, line) == line.n = 0 /\\ UNCHANGED <<x, y>>';
+    const lines = [
+      { action: 'Step', n: 0, seen: { x: 0 } },
+      { action: 'Step', n: 1, taken: false, seen: { x } },
+    ];
+    expect(await validate({ body, logs: { a: lines } })).toMatchObject({ code });
+  });
+
   it('the report names the path of the missing field', async () => {
     const { out } = await change('[r |-> <<[p |-> 0]>>]', '[r |-> <<[p |-> 1]>>]', { r: [{ p: 0 }] }, { r: [{}] });
     expect(out).toMatch(/x\.r\[1\]\.p\n +log: +unchanged\n +specification: 1/);
