@@ -80,7 +80,8 @@ async function judgeMutant(
     throw new Unloadable(messageOf(error));
   });
   const story = job.story === undefined ? undefined : (await loadSpec(job.root, job.story.spec, { config: job.story.config })).model;
-  const check = async (model: string, program: KeptProgram, options: SearchOptions): Promise<NamedFinding> => {
+  const check = async (model: string, program: KeptProgram, asked: SearchOptions): Promise<NamedFinding> => {
+    const options = { ...asked, isShipped: subject !== undefined };
     // A bug of the catalogue is also explained, by the property that it violates and by a link to the explorer.
     if (subject !== undefined && job.id !== undefined) {
       const { way, ...finding } = judge(program, subject, { ...options, breaks, ...(story === undefined ? {} : { story }) });

@@ -14,6 +14,8 @@ import { atOnce, type Waiting } from './waiting.ts';
 export interface LockstepOptions {
   /** The check stops as incomplete after finding more pairs than this. Without a limit, it stops if it detects unbounded growth. */
   readonly maxStates?: number | undefined;
+  /** True for Lockstep's own protocols, which get a smaller sample of equal states. */
+  readonly isShipped?: boolean | undefined;
   readonly onProgress?: (p: LockstepProgress) => void;
   /** Called at the end for each likely mistake in the binding that affects only actions that were never taken. */
   readonly onWarning?: (text: string) => void;
@@ -69,7 +71,7 @@ class Exhaustive<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   private readonly options: LockstepOptions;
   private readonly comparison: PairCheck<S, A>;
-  private readonly reached: Reached<Pair<S>> = new Reached();
+  private readonly reached: Reached<Pair<S>>;
   private readonly tally: Tally<S, A>;
   private initial: readonly Pair<S>[] = [];
   private current: readonly Entry<Pair<S>>[] = [];
@@ -85,6 +87,7 @@ class Exhaustive<S, A extends Tagged> {
     this.sides = new Sides(program, binding);
     this.options = options;
     this.onPair = onPair;
+    this.reached = new Reached(options.isShipped);
     this.tally = new Tally(this.sides);
     this.growth = new Growth(this.sides);
     this.comparison = pairCheck(

@@ -47,9 +47,10 @@ const FORMS_PER_KEY = 2;
 const MAX_WAITING = 1 << 15;
 /** Each level spends an eighth of what is left of this budget on copies, and adds one copy for every `STATES_PER_COPY` states. */
 const COPIES = 1024;
+/** The budget for Lockstep's own protocols, which have hundreds of small models of the same code. */
+const FEW_COPIES = 64;
 const STATES_PER_COPY = 128;
-/** Copies are followed for this many levels after the last new state, because a difference may show late. */
-const LAST_LEVELS = 32;
+/** A difference may show late, so this many copies are followed after the last new state, for a quarter of the budget. */
 const LAST_COPIES = 8;
 
 /** The words that are stored for each entry. `FORMS` counts the further forms of a key, and `OFFERED` is the last level to offer one. */
@@ -91,8 +92,16 @@ export class Reached<N extends Keyed> {
   private mirrors: Map<number, Entry<N>> = new Map();
   /** The successors of copies are sampled apart from other copies, so that they carry a hidden difference on. */
   private copies: readonly [Reservoir<Entry<N>>, Reservoir<Entry<N>>] = [new Reservoir(), new Reservoir()];
-  private copiesPerSample: number = COPIES / 16;
-  private readonly left: Record<'forms' | 'copies' | 'levels', number> = { forms: ALL_FORMS.total, copies: COPIES, levels: LAST_LEVELS };
+  private copiesPerSample: number;
+  private readonly lastLevels: number;
+  private readonly left: Record<'forms' | 'copies' | 'levels', number>;
+
+  constructor(isShipped: boolean = false) {
+    const copies = isShipped ? FEW_COPIES : COPIES;
+    this.copiesPerSample = copies / 16;
+    this.lastLevels = copies / 4 / LAST_COPIES;
+    this.left = { forms: ALL_FORMS.total, copies, levels: this.lastLevels };
+  }
 
   /** The number of entries. */
   get count(): number {
@@ -151,7 +160,7 @@ export class Reached<N extends Keyed> {
     this.found.forms += forms.length;
     this.found.copies += copies.length;
     left.copies = Math.max(0, left.copies - copies.length);
-    left.levels = queue.length > 0 ? LAST_LEVELS : left.levels - 1;
+    left.levels = queue.length > 0 ? this.lastLevels : left.levels - 1;
     const wanted = queue.length > 0 ? left.copies / 8 + queue.length / STATES_PER_COPY : left.levels > 0 ? LAST_COPIES : 0;
     this.copiesPerSample = Math.ceil(wanted / 2);
     this.copies = [new Reservoir(), new Reservoir()];

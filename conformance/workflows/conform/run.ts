@@ -149,7 +149,7 @@ class Run {
     const search =
       task.mode === 'simulate'
         ? walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks }, onPair)
-        : lockstepWaiting(program, binding, { ...callbacks, maxStates: task.maxStates }, onPair);
+        : lockstepWaiting(program, binding, { ...callbacks, maxStates: task.maxStates, isShipped }, onPair);
     try {
       return this.unlessUncompared(inspection.judged(yield* search));
     } catch (error) {
