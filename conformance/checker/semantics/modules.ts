@@ -41,7 +41,8 @@ interface Context {
   readonly modules: Map<string, ModuleScope>;
   readonly constants: ConstSym[];
   readonly variables: VarSym[];
-  readonly variablesByName: Map<string, VarSym>;
+  /** The constants and variables, by kind and name. */
+  readonly declared: Map<string, ConstSym | VarSym>;
   readonly assumes: { name: string | undefined; body: X }[];
   /** In an instance: its variables with their substitutes. */
   readonly replaced: { readonly sym: VarSym; readonly value: X }[];
@@ -55,7 +56,7 @@ function newContext(parts: Partial<Context>): Context {
     modules: new Map(),
     constants: [],
     variables: [],
-    variablesByName: new Map(),
+    declared: new Map(),
     assumes: [],
     replaced: [],
     ...parts,
@@ -341,14 +342,14 @@ class Loader {
         ctx.instance?.substitutes.set(sym.loc, entry.k === 'subst' ? entry.value : entry.op);
       return scope.define(sym.name, entry, sym.loc);
     }
-    // Modules that are extended together may declare the same variable: TLC knows it by its name.
-    const known = sym.k === 'var' ? ctx.variablesByName.get(sym.name) : undefined;
+    // Modules that are extended together may declare the same name.
+    const key = `${sym.k === 'var' ? sym.k : sym.arity} ${sym.name}`;
+    const known = ctx.declared.get(key);
     scope.define(sym.name, { k: 'sym', sym: known ?? sym, local: false }, sym.loc);
+    if (known !== undefined) return;
+    ctx.declared.set(key, sym);
     if (sym.k === 'const') ctx.constants.push(sym);
-    else if (known === undefined) {
-      ctx.variables.push(sym);
-      ctx.variablesByName.set(sym.name, sym);
-    }
+    else ctx.variables.push(sym);
   }
 
   private namedInstance(unit: Extract<Unit, { k: 'moduleDef' }>, module: Module, into: ModuleScope, ctx: Context): Entry {

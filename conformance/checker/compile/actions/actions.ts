@@ -378,7 +378,7 @@ export class ActionCompiler {
     if (this.isRepeatedTest(x, op.body, ctx)) return this.predicate(x, from, rest);
     if (isLargeCall(g, op, captured?.at) && !this.recursion.isOpen && this.large?.isRepeated(op.body) === true)
       return this.repeated(definitionCall(g, op, x.args, captured?.at, ctx, true), from, rest);
-    this.item(op.body, { ...ctx, env: bindArgs(g, op, x.args, captured?.at, ctx) }, rest);
+    this.item(op.body, { ...ctx, env: bindArgs(g, op, x.args, op.captures ? (captured?.at ?? ctx.env) : undefined, ctx) }, rest);
   }
 
   /** `x` names an argument or a LET definition. `ctx` is `from` with the call added to the path of guards. */

@@ -295,6 +295,21 @@ export const MODULES: readonly Row[] = [
     answer: 'ok',
   },
   {
+    title: 'two extended modules declare one constant',
+    extends: 'A, B',
+    text: 'Inv == x < N',
+    modules: { A: 'CONSTANT N', B: 'CONSTANT N' },
+    config: 'CONSTANT N = 2 INVARIANT Inv',
+    answer: 'safety',
+  },
+  {
+    title: 'a LAMBDA in a substitution is an action, and uses a parameter of the instance',
+    text: "I(k) == INSTANCE Lib WITH A <- LAMBDA n : x < n /\\ x' = x + k\nS == Init /\\ [][I(3)!Step]_x\nInv == x < 3",
+    modules: { Lib: 'CONSTANT A(_)\nStep == A(1)' },
+    config: 'SPECIFICATION S INVARIANT Inv',
+    answer: 'safety',
+  },
+  {
     title: 'an instantiated module has a level error',
     text: 'I == INSTANCE Lib',
     modules: { Lib: "VARIABLE x\nBad == [](x' = x)" },
