@@ -98,6 +98,11 @@ export function ownVariable({ variables, values }: OwnAction, renamed: readonly 
   return variables[values.indexOf(x)] ?? (x.k === 'ref' && x.sym.k === 'var' ? variables[renamed.indexOf(x.sym)] : undefined);
 }
 
+/** The substitutes that an ENABLED, WF or SF may evaluate, even if only an argument mentions them. */
+export function substitutesOf(x: X): readonly X[] {
+  return (x.k === 'prim' || x.k === 'fairness' ? x.own?.values : undefined) ?? [];
+}
+
 /** The action whose steps an ENABLED looks for. */
 export function searched({ action, sub }: OwnAction): X {
   return sub === undefined ? action : { k: 'angleAction', action, sub, loc: action.loc };
@@ -327,6 +332,7 @@ export function freeIn(x: X): ReadonlySet<ParamSym | OpSym> {
   } else {
     const bound = boundBy(x);
     forEachChild(x, (part) => add(part, 'body' in x && part !== x.body ? [] : bound));
+    for (const value of substitutesOf(x)) add(value);
   }
   return free;
 }

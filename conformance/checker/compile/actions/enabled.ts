@@ -126,7 +126,7 @@ function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['fr
  * step may exist, but the engine cannot find it.
  */
 export function refusal(e: unknown, loc: Loc): unknown {
-  if (!(e instanceof TlaError && e.message.includes(NO_VALUE_YET))) return e;
+  if (!(e instanceof TlaError && e.errorClass === 'evaluation' && e.message.includes(NO_VALUE_YET))) return e;
   return new TlaError(
     'unsupported',
     `ENABLED of an action that reads the next value of what it does not assign: ${e.message}`,

@@ -1,6 +1,16 @@
 /** Static analysis of expressions, such as the variables that they read and their side effects. Results are memoized. */
 import { RecursiveMemo } from '../../common/memo.ts';
-import { boundBy, type Callee, calledBy, forEachChild, isLocal, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
+import {
+  boundBy,
+  type Callee,
+  calledBy,
+  forEachChild,
+  isLocal,
+  type OpSym,
+  type ParamSym,
+  substitutesOf,
+  type X,
+} from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import type { Effects, RunOptions } from '../../semantics/run.ts';
 import { GrowingMap } from './growing-map.ts';
@@ -160,6 +170,7 @@ export class Analysis {
   private compute(x: X): Info {
     const out: Gathering = { ...NOTHING };
     forEachChild(x, (c) => merge(out, this.info(c)));
+    for (const value of substitutesOf(x)) out.params = out.params.union(this.info(value).params);
     if (x.k === 'ref') {
       if (x.sym.k === 'var') {
         out.varies = true;

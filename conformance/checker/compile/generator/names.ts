@@ -1,6 +1,16 @@
 /** Resolves names: the parameters of a call, the body of a definition, and the variable that an action assigns. */
 import { nth } from '../../common/cast.ts';
-import type { Arg, Binder, Callee, OpSym, ParamSym, VarSym, X, XOf } from '../../semantics/ir.ts';
+import {
+  type Arg,
+  type Binder,
+  bodyOf,
+  type Callee,
+  type OpSym,
+  type ParamSym,
+  type VarSym,
+  type X,
+  type XOf,
+} from '../../semantics/ir.ts';
 import { type Closure, type Ctx, type Env, lookup, type OperatorBinding } from './code.ts';
 import { type Gen, unset } from './gen.ts';
 import { isShared } from './state.ts';
@@ -174,6 +184,9 @@ export function follow(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } | undefined {
       ? undefined
       : { x: found.body, ctx };
   }
+  // `withArguments` has only wrapped an expression in order to bind its parameters.
+  if (x.k === 'call' && x.op.k === 'op' && x.op.name === 'LAMBDA' && !x.op.captures)
+    return { x: bodyOf(x.op), ctx: { ...ctx, env: bindArgs(g, x.op, x.args, undefined, ctx) } };
   if (x.k !== 'call' || x.args.length > 0) return undefined;
   const { op } = x;
   if (op.k !== 'op' || op.body === undefined || op.recursive) return undefined;

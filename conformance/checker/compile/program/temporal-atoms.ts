@@ -148,7 +148,7 @@ export class AtomCompiler {
     const derived = own === undefined ? this.derived('state', x, scope) : undefined;
     if (derived !== undefined) return derived;
     const body: Body = {
-      xs: [action, sub],
+      xs: [action, sub, ...(own?.values ?? [])],
       enabled: action.loc,
       assigns: own === undefined,
       compile: (ctx) => (own === undefined ? compileEnabled(g, action, sub, ctx) : genOwnEnabled(g, own, ctx, x.loc).js),

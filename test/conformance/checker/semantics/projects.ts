@@ -310,6 +310,19 @@ export const MODULES: readonly Row[] = [
     answer: 'safety',
   },
   {
+    title: 'a variable is an argument of an instance, and is passed on to helpers that prime it',
+    text: 'I(a) == INSTANCE Lib WITH v <- a\nS == I(x)!Whole\nP == <>(x = 2)',
+    modules: {
+      Lib: `EXTENDS Naturals
+VARIABLE v
+Steps(u, s) == [][(u < 2 /\\ u' = u + 1) \\/ UNCHANGED s]_s
+Fair(u) == WF_u(u < 2 /\\ u' = u + 1)
+Whole == v = 0 /\\ Steps(v, <<v>>) /\\ Fair(v)`,
+    },
+    config: 'SPECIFICATION S PROPERTY P',
+    answer: 'ok',
+  },
+  {
     title: 'an instantiated module has a level error',
     text: 'I == INSTANCE Lib',
     modules: { Lib: "VARIABLE x\nBad == [](x' = x)" },
