@@ -15,14 +15,14 @@ export interface Tla {
   readonly bool: (b: boolean) => TlaValue;
   /** A model value, such as a server's name. No model value has an empty name, so `''` gives the empty string. */
   readonly model: (name: string) => TlaValue;
-  /** An array of the state with a repeated element is a difference. To ignore duplicates, pass a `Set`. */
-  readonly set: (elements: readonly TlaValue[] | ReadonlySet<TlaValue>) => TlaValue;
+  /** An array of the state with a repeated element is a difference. To ignore duplicates, pass `[...new Set(elements)]`. */
+  readonly set: (elements: readonly TlaValue[]) => TlaValue;
   readonly seq: (elements: readonly TlaValue[]) => TlaValue;
   readonly record: (fields: Readonly<Record<string, TlaValue>>) => TlaValue;
   /** `[k \in keys |-> value(k)]` over model values. */
   readonly fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => TlaValue;
-  /** A function with keys of any kind. A repeated key is a difference. To let a later entry replace an earlier one, pass a `Map`. */
-  readonly map: (entries: readonly (readonly [TlaValue, TlaValue])[] | ReadonlyMap<TlaValue, TlaValue>) => TlaValue;
+  /** A function with keys of any kind. A repeated key is a difference. To let a later entry replace an earlier one, pass `[...new Map(entries)]`. */
+  readonly map: (entries: readonly (readonly [TlaValue, TlaValue])[]) => TlaValue;
   /** Memoizes `f` by object identity. This pays off because successive states share their unchanged parts. */
   readonly cached: <T extends object>(f: (x: T) => TlaValue) => (x: T) => TlaValue;
 }
@@ -53,8 +53,7 @@ export function createTla(heap: Heap, isFault: (extra: number) => boolean = () =
     str: (s) => tlaValue(heap.str(s)),
     bool: (b) => tlaValue(b ? 2 : 0),
     model,
-    set: (elements) => {
-      const items = 'length' in elements ? elements : [...elements];
+    set: (items) => {
       const value = set(items);
       const extra = items.length - heap.size(value);
       return tlaValue((extra > 0 && isFault(extra) ? withDuplicate(heap, items, 'element') : undefined) ?? value);
@@ -74,7 +73,7 @@ export function createTla(heap: Heap, isFault: (extra: number) => boolean = () =
       return tlaValue(heap.fnFrom(domain, pushed(heap, values)));
     },
     map: (entries) => {
-      const keys = Array.from(entries, ([key]) => key);
+      const keys = entries.map(([key]) => key);
       return tlaValue(withDuplicate(heap, keys, 'key') ?? functionOf(heap, new Map(entries)));
     },
     cached: memoized,

@@ -47,8 +47,8 @@ test('pure code differs if its state repeats an element of a set or a key of a f
 });
 
 test('a pure binding may merge duplicates that it makes itself, or that it passes as a Set or Map', async () => {
-  expect(await pure('{1, 2}', [2, 1, 2], (t, all) => t.set(new Set(all.map(t.int))))).toBeUndefined();
-  expect(await pure('[k \\in {5} |-> 1]', [5, 5], (t, all) => t.map(new Map(pairs(t, all))))).toBeUndefined();
+  expect(await pure('{1, 2}', [2, 1, 2], (t, all) => t.set([...new Set(all.map(t.int))]))).toBeUndefined();
+  expect(await pure('[k \\in {5} |-> 1]', [5, 5], (t, all) => t.map([...new Map(pairs(t, all))]))).toBeUndefined();
   expect(await pure('{1, 2}', { a: [1], b: [1, 2], ones: [1, 1, 1] }, (t, { a, b }) => ints(t, [...a, ...b]))).toBeUndefined();
   const log = [1, 2].map((index) => ({ index, n: 1 }));
   expect(await pure('{[n |-> 1]}', log, records)).toBeUndefined();
