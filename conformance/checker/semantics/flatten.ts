@@ -21,7 +21,7 @@ import {
 } from './ir.ts';
 import { checkPrimes } from './level-checks.ts';
 import { levelOfOperator } from './levels.ts';
-import { type Instance, originOf } from './origins.ts';
+import { callers, type Instance, originOf } from './origins.ts';
 import { type Overrides, ownParameters } from './overrides.ts';
 import { mapParts } from './rewrite.ts';
 
@@ -87,13 +87,13 @@ class Copier {
     return result;
   }
 
-  /** The operator that a name stands for. */
-  operator<T extends Callee>(sym: T): T | OpSym {
+  /** The operator that a name stands for, within an instance or outside of all. */
+  operator<T extends Callee>(sym: T, instance: Instance | undefined = originOf(sym)?.instance): T | OpSym {
     const substitute = sym.k === 'const' ? this.substituteOf(sym) : undefined;
     if (substitute !== undefined && isCallee(substitute)) return this.root.operator(substitute) as T | OpSym;
     const by = sym.k === 'param' ? undefined : this.overrides.of(sym);
     if (sym.k === 'param' || by === undefined) return sym.k === 'op' ? this.copy(sym) : sym;
-    if (by.k === 'op') return this.within(originOf(sym)?.instance).copy(by);
+    if (by.k === 'op') return this.within(instance).copy(by);
     const known = this.operators.get(sym) ?? definition(sym.name, ownParameters(sym), { k: 'ref', sym: by, loc: sym.loc }, sym.loc);
     this.operators.set(sym, known);
     return known;
@@ -150,7 +150,7 @@ class Copier {
       const isReplaced = arg.op.k !== 'param' && this.overrides.of(arg.op) !== undefined;
       return { ...arg, op: this.operator(arg.op), ...(isReplaced && { replaces: arg.op }) };
     });
-    return { k: 'call', op: this.operator(op), args, loc, ...(by && { replaces: op }) };
+    return { k: 'call', op: this.operator(op, callers.get(x)), args, loc, ...(by && { replaces: op }) };
   }
 
   /**

@@ -327,6 +327,7 @@ class Loader {
   private resolveContext(module: Module, into: ModuleScope, ctx: Context): ResolveContext {
     return {
       moduleName: module.name,
+      instance: ctx.instance,
       instanceParams: ctx.instanceParams,
       own: (action, sub) => ownAction(ctx, action, sub),
       instantiate: (unit, scope) => scope.define(unit.name, this.namedInstance(unit, module, { ...into, scope }, ctx), unit.nameLoc),

@@ -25,6 +25,9 @@ export interface Origin {
 /** A table, because a copy of a symbol, such as the one for a subexpression's name, must not inherit the entry. */
 const origins = new WeakMap<Callee, Origin>();
 
+/** For the call of a constant operator or a built-in one, the instance that contains it. Such an operator has one symbol for all instances. */
+export const callers: WeakMap<X, Instance> = new WeakMap();
+
 export function originOf(op: Callee): Origin | undefined {
   return origins.get(op);
 }

@@ -14,6 +14,7 @@ import {
   passedOn,
   type X,
 } from './ir.ts';
+import { callers, type Instance } from './origins.ts';
 import {
   arityError,
   checkFields,
@@ -36,6 +37,7 @@ import { labelled, selected, unsupportedName } from './subexpressions.ts';
 /** The information about the enclosing module that resolving an expression needs. */
 export interface ResolveContext {
   readonly moduleName: string;
+  readonly instance: Instance | undefined;
   /** Parameters of the instance being expanded; they lead the parameters of every definition in it. */
   readonly instanceParams: readonly ParamSym[];
   /** Describes the action of ENABLED, WF or SF, if the instance does more than rename variables. */
@@ -322,7 +324,7 @@ class Resolver {
       case 'op': {
         const prefix = prefixOf(entry, given, loc);
         const own = entry.op.params.slice(prefix.length);
-        return { k: 'call', op: entry.op, args: [...prefix, ...this.args(name, own, args, s, loc)], loc };
+        return this.call(entry.op, [...prefix, ...this.args(name, own, args, s, loc)], loc);
       }
       case 'subst':
         if (args.length > 0) throw arityError(name, 0, args.length, loc);
@@ -344,7 +346,14 @@ class Resolver {
 
   private callee(op: Callee, name: string, args: readonly Expr[], s: Scope, loc: Loc): X {
     const params = op.k === 'op' ? op.params : Array.from({ length: op.arity }, () => ({ arity: 0 }));
-    return { k: 'call', op, args: this.args(name, params, args, s, loc), loc };
+    return this.call(op, this.args(name, params, args, s, loc), loc);
+  }
+
+  private call(op: Callee, args: readonly Arg[], loc: Loc): X {
+    const x: X = { k: 'call', op, args, loc };
+    const { instance } = this.ctx;
+    if (instance !== undefined && (op.k === 'const' || (op.k === 'op' && op.body === undefined))) callers.set(x, instance);
+    return x;
   }
 
   private args(name: string, params: readonly { readonly arity: number }[], args: readonly Expr[], s: Scope, loc: Loc): readonly Arg[] {

@@ -155,13 +155,16 @@ export function readArgument(r: Reader): Expr {
   return r.expr(r);
 }
 
+const AFTER_UNIT =
+  /^(LOCAL|INSTANCE|RECURSIVE|CONSTANTS?|VARIABLES?|ASSUME|ASSUMPTION|AXIOM|THEOREM|LEMMA|PROPOSITION|COROLLARY|USE|HIDE|IN)$/;
+
 /** Whether the next token, the symbol of an operator, has no operands. */
 function standsAlone(r: Reader, { text }: Token): boolean {
   const next = tokenAt(r, 1);
   if (next.kind === 'end' || next.kind === 'line' || isToken(next, ',') || isToken(next, ')')) return true;
   if (text === '/\\' || text === '\\/') return false;
   if (text !== '-' && operatorOfSymbol.get(text)?.fixity !== 'prefix') return !isToken(next, '(');
-  return beginsDefinition(r, 1);
+  return beginsDefinition(r, 1) || (next.kind === 'word' && AFTER_UNIT.test(next.text));
 }
 
 /** Reads arguments in parentheses. Returns an empty list if no parenthesis follows. */

@@ -162,6 +162,14 @@ export const OVERRIDES: readonly Row[] = [
     answer: 'ok',
   },
   {
+    title: "the replacement of a constant operator sees an instance's substitutions",
+    extends: 'Lib',
+    text: 'I == INSTANCE Lib WITH N <- 1\nUnder(n) == n < N\nInv == I!Fits(x)',
+    modules: { Lib: 'CONSTANTS N, Test(_)\nFits(n) == Test(n)' },
+    config: 'CONSTANT N = 5 Test <- Under INVARIANT Inv',
+    answer: 'safety',
+  },
+  {
     title: 'a replacement is replaced itself',
     text: 'A == 1\nB == 2\nC == 3',
     config: 'CONSTANT A <- B B <- C',
@@ -320,6 +328,13 @@ Fair(u) == WF_u(u < 2 /\\ u' = u + 1)
 Whole == v = 0 /\\ Steps(v, <<v>>) /\\ Fair(v)`,
     },
     config: 'SPECIFICATION S PROPERTY P',
+    answer: 'ok',
+  },
+  {
+    title: 'a keyword follows a substitute that may be a prefix operator',
+    text: 'I == INSTANCE Lib WITH F <- -\nLOCAL Three == I!At(5, 2)\nInv == x < Three',
+    modules: { Lib: 'CONSTANT F(_, _)\nAt(a, b) == F(a, b)' },
+    config: 'INVARIANT Inv',
     answer: 'ok',
   },
   {
