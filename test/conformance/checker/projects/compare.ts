@@ -1,6 +1,6 @@
 /** Checks a series of generated projects. */
-import { outcomeOf } from './differences.ts';
-import { lockstepAnswer } from './lockstep.ts';
+import { isRight, OF_COUNTEREXAMPLES, OF_LOCKSTEP, OF_TLC, tolerated } from './differences.ts';
+import { lockstepAnswer, type Mode } from './lockstep.ts';
 import type { Answer } from './meaning.ts';
 import { type Project, projectOf } from './project.ts';
 import { tlcAnswers } from './tlc.ts';
@@ -18,11 +18,33 @@ export interface Compared {
   readonly outcome: string | undefined;
 }
 
+function modesFor({ expected, files }: Project): readonly Mode[] {
+  if (expected.verdict === 'liveness') return ['as TLC', 'early'];
+  return expected.verdict === 'ok' && files['Main.cfg']?.includes('PROPERTY') ? ['early'] : [];
+}
+
+/** The first wrong answer in any mode, or else the one that is meant to be TLC's. */
+function ourAnswer(project: Project): Answer {
+  const usual = lockstepAnswer(project);
+  if (!isRight(project, usual)) return usual;
+  const others = modesFor(project).map((mode) => lockstepAnswer(project, mode));
+  return others.find((answer) => !isRight(project, answer)) ?? others[0] ?? usual;
+}
+
+function outcomeOf(project: Project, ours: Answer, tlc: Answer | undefined): string | undefined {
+  if (!isRight(project, ours)) return tolerated(OF_LOCKSTEP, project, ours);
+  if (tlc !== undefined && !isRight(project, tlc)) return tolerated(OF_TLC, project, tlc);
+  if (tlc !== undefined && tlc.generated !== ours.generated) return undefined;
+  const hasBoth = tlc?.behaviour !== undefined && ours.behaviour !== undefined;
+  if (hasBoth && tlc.behaviour !== ours.behaviour) return tolerated(OF_COUNTEREXAMPLES, project, tlc);
+  return `agreed: ${project.expected.verdict}`;
+}
+
 export function compared(projects: readonly Project[], tlc?: Tlc): readonly Compared[] {
   const files = projects.map((project) => project.files);
   const answers = tlc && tlcAnswers(tlc.jar, files, tlc.cache);
   return projects.map((project, i) => {
-    const ours = lockstepAnswer(project);
+    const ours = ourAnswer(project);
     return { project, ours, tlc: answers?.[i], outcome: outcomeOf(project, ours, answers?.[i]) };
   });
 }

@@ -1,5 +1,6 @@
 /** Disguises that move a term into a definition: in the same module, in a LET, in an extended module, or behind a subexpression name. */
 import { pick, shuffled } from './chance.ts';
+import { mirrored } from './mutants.ts';
 import { hasSteps, isStep, matched, partsFor, withOperators } from './parts.ts';
 import { applied, aside, asValue, bind, type Known, type Module, type Part, type Scope, take, topOf } from './scope.ts';
 import { partsOf, type Term } from './terms.ts';
@@ -11,6 +12,8 @@ export type Definer = (site: Site, parts: readonly Part[]) => string | undefined
 /** Chooses the parameters for a definition that can use the `visible` names. */
 export function chosenParts({ writer, term, scope, tape }: Site, visible: Known): readonly Part[] {
   const canPass = (part: Term, parent: Term): boolean => {
+    // SANY misses some level errors that come through an argument.
+    if (part.level > 1 && !writer.style.canOverride) return false;
     if (isStep(part) || (part.level === 2 && parent.level === 3 && parent.op !== 'WF' && parent.op !== 'SF')) return false;
     // TLC takes a temporal formula as an operator, but not as a value.
     return part.level < 3 || writer.style.isBeyondTlc || (parent === term && term.binds !== undefined && part.free.includes(term.binds));
@@ -23,7 +26,7 @@ export function chosenParts({ writer, term, scope, tape }: Site, visible: Known)
     (part) => part.op === 'variable' || part.level === 0,
     () => tape.rarely(5),
   ]);
-  if (term.type === 'tuple') return partsFor(term, scope, visible);
+  if (term.type === 'tuple' || (term.level === 3 && writer.style.isForOldTlc)) return partsFor(term, scope, visible);
   // On its way to `[][A]_v`, TLC follows few arguments, and none within an instance.
   if (hasSteps(term) && !writer.style.isBeyondTlc) {
     const isSimple = (part: Term): boolean => part.type !== 'boolean' && part.free.length === 0 && part.level < 2;
@@ -38,13 +41,31 @@ export function calling(define: Definer, visibleOf: (site: Site) => Known = ({ s
   return (site) => {
     const { writer, term, scope } = site;
     const parts = chosenParts(site, visibleOf(site));
+    if (parts.length > 0 && term.level === 3 && writer.style.isForOldTlc) return undefined;
+    if (parts.length > 0 && scope.isInInstance && hasSteps(term) && !writer.style.isBeyondTlc) return undefined;
     const { specifics } = writer;
     const name = define(site, parts);
     if (name === undefined) return undefined;
-    if (specifics === writer.specifics && parts.length > 0) scope.module.templates.push({ name, term, parts, assigns: scope.assigns });
+    if (specifics === writer.specifics && term.args.length > 0) scope.module.templates.push({ name, term, parts, assigns: scope.assigns });
     return writer.call(name, parts, scope);
   };
 }
+
+/** A definition that only quantifies its argument. It fits many terms, and even those within itself. */
+export const quantifying: Disguise = (site) => {
+  const { writer, term, scope, tape } = site;
+  const { module } = scope;
+  if (term.level < 3 || term.binds === undefined || writer.style.isForOldTlc || scope.isInInstance) return undefined;
+  const again = calledAgain(site);
+  if (again !== undefined) return again;
+  const [set, body] = term.args;
+  if (tape.rarely(3) || body?.free.includes(term.binds) !== true) return undefined;
+  const isSetPassed = tape.rarely(2);
+  const parts = partsFor(term, scope, module.declared, (part) => part === body || (part === set && isSetPassed));
+  const name = addDefinition(site, module, module.fresh('D'), parts, (inner) => writer.plainly([term], inner).join());
+  module.templates.push({ name, term, parts, assigns: true });
+  return writer.call(name, parts, scope);
+};
 
 /** Calls a definition again, with other arguments. */
 export const calledAgain: Disguise = ({ writer, term, scope }) => {
@@ -68,6 +89,19 @@ export const definition: Definer = (site, parts) => {
   return addDefinition(site, module, module.fresh(site.tape.rarely(3) ? 'L' : 'D'), parts);
 };
 
+/** Calls the one definition that a module has for an action. */
+export const namedAction: Disguise = (site) => {
+  const { writer, term, scope } = site;
+  const { module } = scope;
+  const parts = partsFor(term, scope, module.declared);
+  const key = [term, ...parts.map((part) => part.term)].map(({ text }) => text).join();
+  const { specifics } = writer;
+  const at = { ...site, scope: { ...scope, assigns: true } };
+  const name = module.actions.get(key) ?? addDefinition(at, module, module.fresh('D'), parts, (inner) => writer.outermost(term, inner));
+  if (specifics === writer.specifics) module.actions.set(key, name);
+  return writer.call(name, parts, scope);
+};
+
 /** What a new module of the family can use. */
 export const extensible = ({ scope }: Site): Known => scope.module.family.base?.declared ?? new Map();
 
@@ -79,6 +113,9 @@ export const inExtendedModule: Definer = (site, parts) => {
     return undefined;
   const module = writer.module(family, visible);
   const name = addDefinition(site, module, module.fresh('D'), parts);
+  // Two modules of a diamond also extend each other.
+  for (const other of scope.module.extensions) if (other.declared.size === visible.size && tape.rarely(3)) module.extended.add(other.name);
+  scope.module.extensions.push(module);
   scope.module.extended.add(module.name);
   if (tape.rarely(3)) {
     // A LOCAL definition of the same name in another extended module must stay hidden.
@@ -106,6 +143,20 @@ export const arrivingTwice: Definer = (site, parts) => {
   return name;
 };
 
+/** The term is written with its variables exchanged, in a module that is both extended and instantiated to exchange them again. */
+export const exchanged: Disguise = (site) => {
+  const { writer, term, scope } = site;
+  const { family, declared } = scope.module;
+  const isClosed = partsFor(term, scope, declared).length === 0;
+  if (!family.isRoot || family.base === undefined || declared.size === 0 || !isClosed || term.type === 'tuple') return undefined;
+  const module = writer.module(family, declared);
+  const name = addDefinition({ ...site, term: mirrored(term), scope: { ...scope, isInInstance: true } }, module, module.fresh('D'), []);
+  const instance = scope.module.fresh('I');
+  scope.module.extended.add(module.name);
+  scope.module.units.push(`${instance} == INSTANCE ${module.name} WITH x <- y, y <- x`);
+  return `${instance}!${name}`;
+};
+
 export const inLet: Disguise = (site) => {
   const { writer, term, scope, tape } = site;
   const parts = tape.rarely(2) ? [] : chosenParts(site, scope.known);
@@ -128,13 +179,37 @@ export const partsInLet: Disguise = (site) => {
   return `(LET ${definitions.join('  ')} IN ${writer.write(term, inner)})`;
 };
 
+/** Expressions with two operands, and the name of the right one. */
+function operands(right: string, wrong: string, { level }: Term): readonly (readonly [text: string, path: string])[] {
+  const ofStates = [
+    [`[${wrong} = ${wrong}]_<<${right}>>`, '!2!1'],
+    [`WF_<<${right}>>(${wrong} = ${wrong})`, '!1!1'],
+  ] as const;
+  return [
+    [`[p |-> ${wrong}, q |-> ${right}]`, '!2'],
+    [`[p : {${right}}, q : {${wrong}}]`, '!1!1'],
+    [`[p |-> ${right}].p`, '!1!1'],
+    [`<<${wrong}>>[${right}]`, '!2'],
+    [`[{${wrong}} -> {${right}}]`, '!2!1'],
+    [`CASE TRUE -> ${wrong} [] FALSE -> ${right}`, '!2!2'],
+    [`CASE TRUE -> ${wrong} [] OTHER -> ${right}`, '!2!2'],
+    [`${wrong} + ${right}`, '!>>'],
+    [`{${wrong} : p \\in {${right}}}`, '!1!1'],
+    [`{p \\in {${right}} : ${wrong}}`, '!1!1'],
+    [`CHOOSE p \\in {${right}} : ${wrong}`, '!1!1'],
+    ...(level < 2 ? ofStates : []),
+  ];
+}
+
 /** The term is a part of a definition, beside a wrong one. */
 export const subexpression: Disguise = (site) => {
   const { writer, term, scope, tape } = site;
   const { module } = scope;
-  if (term.type === 'tuple') return undefined;
+  if (term.type === 'tuple' || (hasSteps(term) && !writer.style.isBeyondTlc)) return undefined;
+  if (term.level === 3 && writer.style.isForOldTlc) return undefined;
   const parts = chosenParts(site, module.declared);
   const bound = tape.rarely(2) ? parts.find((part) => part.over.length === 0 && part.term.level === 0) : undefined;
+  if (term.level === 3) writer.features.add('temporal subexpression');
   const outer = parts.filter((part) => part !== bound);
   const name = module.fresh('D');
   const given = (): string => (bound ? `(${writer.argument(bound, scope)})` : '');
@@ -145,11 +220,14 @@ export const subexpression: Disguise = (site) => {
     const [right, wrong] = [writer.body(term, inside), writer.decoy(site, inside)];
     const pair = (a: string, b: string): string => (term.type === 'boolean' && term.level === 3 ? `${a} /\\ ${b}` : `<<${a}, ${b}>>`);
     const label = (text: string, what: string): string => `(${applied(text, boundName ? [boundName] : [])} :: ${what})`;
-    const [text, path] = tape.of([
+    const [text, path] = tape.of<readonly [string, string]>([
       [pair(wrong, right), '!2'],
       [pair(right, wrong), tape.of(['!1', '!<<'])],
       [pair(label('other', wrong), label('this', right)), '!this'],
       [`IF TRUE THEN ${wrong} ELSE ${right}`, '!3'],
+      [`LET ${local} == ${wrong} IN ${pair(local, right)}`, '!1!>>'],
+      [`LET ${local} == ${wrong} IN ${pair(local, label('this', right))}`, '!this'],
+      ...(term.level < 3 ? operands(right, wrong, term) : []),
       [`LET ${local} == ${right} IN ${wrong}`, `${bound ? '' : '!:'}!${local}`],
     ]);
     selector = () => (path === '!this' ? `${path}${given()}` : `${bound ? `!${given()}` : ''}${path}`);

@@ -21,6 +21,11 @@ export const idiom: Disguise = (site) => {
     `(CHOOSE ${a} \\in {<<${b}, ${right}>> : ${b} \\in {1}} : ${a}[1] = 1)[2]`,
     `(LET ${a}[${b} \\in 0..2] == IF ${b} = 0 THEN ${right} ELSE ${a}[${b} - 1] IN ${a}[2])`,
     `(CASE 1 = 2 -> ${wrong} [] 1 = 1 -> ${right})`,
+    `(CHOOSE ${a} \\in {${b} \\in {${right}, ${wrong}} : ${b} = ${right}} : TRUE)`,
+    `(CHOOSE ${a} \\in [{${wrong}} -> {${right}}] : TRUE)[${wrong}]`,
+    `(CHOOSE ${a} \\in DOMAIN (CHOOSE ${b} \\in [{${right}} -> {1}] : TRUE) : TRUE)`,
+    `(CHOOSE ${a} \\in [p : {${wrong}}, q : {${right}}] : TRUE).q`,
+    `[[${a} \\in {${right}} |-> ${wrong}] EXCEPT ![${right}] = ${right}][${right}]`,
   ]);
 };
 
@@ -28,7 +33,7 @@ export const idiom: Disguise = (site) => {
 export const twoBounds: Disguise = ({ writer, term, scope, tape }) => {
   const inside = term.args[1];
   if (!term.binds || inside?.op !== term.op || !inside.binds || scope.known.has(inside.text)) return undefined;
-  if (operand(inside, 0).free.includes(term.binds)) return undefined;
+  if (operand(inside, 0).free.includes(term.binds) || !tape.rarely(3)) return undefined;
   const [[a, b], inner] = bind(scope, [term.binds, inside.binds].map(asValue));
   const [first, second] = [term, inside].map((t) => writer.write(operand(t, 0), { ...scope, taken: inner.taken, isConstant: true }));
   const bounds = tape.one(
@@ -36,4 +41,11 @@ export const twoBounds: Disguise = ({ writer, term, scope, tape }) => {
     () => `<<${a}, ${b}>> \\in ${first} \\X ${second}`,
   );
   return `(${term.op === 'all' ? '\\A' : '\\E'} ${bounds} : ${writer.write(operand(inside, 1), inner)})`;
+};
+
+/** Writes a conjunction or disjunction as a list with bullets. */
+export const bullets: Disguise = ({ writer, term, scope }) => {
+  if (term.op !== 'and' && term.op !== 'or') return undefined;
+  const items = term.args.map((arg) => `\n${term.op === 'and' ? '/\\' : '\\/'} ${writer.write(arg, scope).replaceAll('\n', '\n  ')}`);
+  return `(${items.join('').replaceAll('\n', '\n  ')})`;
 };

@@ -4,6 +4,11 @@ import { pick } from './chance.ts';
 import type { Module } from './scope.ts';
 import type { Writer } from './writer.ts';
 
+const LEVEL_ERRORS = [
+  ...["[](x' = 1)", "<>(x' = 1)", "(x' = 1) ~> (y = 1)", "(x' = 1) /\\ [](y = 1)", "x''", "UNCHANGED (x')"],
+  ...["[x = 1]_(y')", "WF_(y')(x' = 1)", '[<>(x = 1)]_y', 'ENABLED [](x = 1)', "\\A p \\in {x'} : [](y = p)"],
+] as const;
+
 export function addMistake(writer: Writer, tape: Tape): void {
   const { root, overrides } = writer;
   const { units, extended } = pick(tape, writer.modules);
@@ -32,6 +37,19 @@ export function addMistake(writer: Writer, tape: Tape): void {
     'too many arguments': () => units.push('Takes(p) == p', 'Bad == Takes(1, 2)'),
     'variable for a constant': () => root.units.push(`Bad == INSTANCE ${other('CONSTANT K', 'VARIABLE x', "Op == x' = K")} WITH K <- y`),
     'action for a variable': () => root.units.push(`Bad == INSTANCE ${other('VARIABLE v', "Op == v' = v")} WITH v <- y'`),
+    'operator of another level': () =>
+      root.units.push(`Bad == INSTANCE ${other('CONSTANT F(_)', 'VARIABLE x', 'Op == F(x)')} WITH F <- LAMBDA p : p + y`),
+    'substituted twice': () => units.push(`Bad == INSTANCE ${other('CONSTANT K')} WITH K <- 1, K <- 2`),
+    'level in an unused definition': () => root.units.push(`Bad == ${pick(tape, LEVEL_ERRORS)}`),
+    'primed argument of a primed parameter': () =>
+      root.units.push(
+        `Primes(p) == ${tape.of(["p' = 1", 'UNCHANGED p', "LET q == p IN q' = 1"])}`,
+        'Passes(p) == Primes(p + 1)',
+        `Bad == ${tape.of(['Primes', 'Passes'])}(x')`,
+      ),
+    'assumption about a variable': () => root.units.push('ASSUME x = 1'),
+    'RECURSIVE without its definition': () => units.push('RECURSIVE Bad(_)', tape.of(['', 'Bad(p, q) == 1'])),
+    'module within itself': () => units.push('Bad == INSTANCE Main'),
     'no such label': () => units.push('Whole == <<1, this :: 2>>', `Bad == Whole!${tape.of(['that', '3'])}`),
     'constant without a value': () => root.units.push('CONSTANT Bad'),
     'variable replaces a constant': () => replacing('Bad <- Good', 'CONSTANT Bad', 'Good == x'),

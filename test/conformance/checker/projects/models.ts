@@ -78,6 +78,11 @@ export class Models {
     );
   }
 
+  private predicateOrConstant(names: Names): Term {
+    if (!this.tape.rarely(names.length > 0 ? 2 : 5)) return this.predicate(names);
+    return make(this.tape.of(['=', '#', '<']), this.constant(names), this.constant([]));
+  }
+
   /** An action that assigns both variables. */
   private action(names: Names): Term {
     const { tape } = this;
@@ -128,7 +133,7 @@ export class Models {
 
   private fair(names: Names): Term {
     const { tape, process } = this;
-    const op = tape.of(['WF', 'SF']);
+    const op = tape.of<'WF' | 'SF'>(['WF', 'SF']);
     if (process === undefined || names.includes(process.name) || !tape.rarely(3))
       return make(op, this.knownAction(names), this.subscript());
     return term('all', [this.usual, make(op, process.action, this.subscript())], process.name);
@@ -137,7 +142,12 @@ export class Models {
   /** A temporal formula without actions. */
   private ofStates(names: Names, depth: number): Term {
     const { tape } = this;
-    const part = (inner = names): Term => (depth === 0 || tape.rarely(3) ? this.predicate(inner) : this.ofStates(inner, depth - 1));
+    const part = (inner = names): Term =>
+      depth > 0 && !tape.rarely(3)
+        ? this.ofStates(inner, depth - 1)
+        : tape.rarely(12)
+          ? this.predicateOrConstant(inner)
+          : this.predicate(inner);
     if (this.isBeyondTlc && tape.rarely(8))
       return tape.rarely(2) ? make('eventually', this.step('angle', names)) : make('always', this.step('box', names));
     if (depth > 0 && tape.rarely(3)) return this.combined(names, (inner) => this.ofStates(inner, depth - 1));
@@ -153,24 +163,26 @@ export class Models {
 
   private combined(names: Names, part: (names: Names) => Term): Term {
     const { tape } = this;
-    const either = (): Term => (tape.rarely(4) ? this.predicate(names) : part(names));
+    const either = (): Term => (tape.rarely(4) ? this.predicateOrConstant(names) : part(names));
     return tape.one(
       () => make(tape.of(['and', 'or', '=>']), either(), part(names)),
-      () => make(tape.of(['and', 'or', '=>', this.isBeyondTlc ? '<=>' : 'or']), part(names), either()),
+      () => make(tape.of(['and', 'or', '=>', 'or']), part(names), either()),
+      () => (this.isBeyondTlc || tape.rarely(4) ? make('<=>', either(), part(names)) : make('not', part(names))),
       () => make('not', part(names)),
-      () => make('if', tape.rarely(3) ? part(names) : this.predicate(names), part(names), either()),
+      () => make('if', tape.rarely(3) ? part(names) : this.predicateOrConstant(names), part(names), either()),
       () => this.quantified(tape.of(['all', 'some']), names, part),
     );
   }
 
   private liveness(names: Names, depth: number): Term {
     const { tape } = this;
-    if (depth > 0 && tape.rarely(3)) return this.combined(names, (inner) => this.liveness(inner, depth - 1));
+    if (depth > 0 && tape.rarely(2)) return this.combined(names, (inner) => this.liveness(inner, depth - 1));
     return tape.one(
       () => this.ofStates(names, 0),
       () => this.ofStates(names, depth),
       () => this.ofStates(names, depth),
       () => this.fair(names),
+      () => make('always', make('=>', this.predicate(names), make('always', this.predicate(names)))),
       () => (tape.rarely(2) ? make('always', make('eventually', this.step('angle', names))) : this.ofStates(names, 1)),
       () => (tape.rarely(2) ? make('eventually', make('always', this.step('box', names))) : this.ofStates(names, 1)),
     );
@@ -197,6 +209,16 @@ export class Models {
     );
   }
 
+  /** A property of all pairs of a set, which often holds for the pairs of equal elements. */
+  private ofPairs(): Term {
+    const { tape } = this;
+    const [a, b] = [boundName(tape.name('i')), boundName(tape.name('i'))];
+    const [v, op] = [this.variable(), tape.of<'=' | '<' | '<='>(['=', '<', '<='])];
+    const relation = make('=>', make(op, v, a), make('or', make(op, v, b), this.predicate([a, b])));
+    const body = tape.rarely(4) ? this.conjunction([a, b], 0) : make('always', relation);
+    return term('all', [this.usual, term('all', [this.usual, body], b)], a);
+  }
+
   /** The specification of a similar system. */
   private refined(init: Term): Term {
     const { tape, actions } = this;
@@ -215,7 +237,8 @@ export class Models {
     return tape.of([
       (): Claim => ({ keyword: 'INVARIANT', formula: make('or', this.predicate([], 2), this.predicate([])) }),
       property(() => this.conjunction([], tape.of([0, 1, 2, 2]))),
-      property(() => this.conjunction([], 2)),
+      property(() => this.ofPairs()),
+      property(() => this.quantified(tape.of(['all', 'all', 'some']), [], (names) => this.ofStates(names, 0))),
       property(() => this.refined(init)),
       property(() => this.liveness([], 0)),
       property(() => this.liveness([], 1)),
@@ -236,10 +259,11 @@ export class Models {
     // TLC takes `[]P` and `[][A]_v` for other parts of a specification.
     const isFairness = ({ op, text }: Term): boolean => op !== 'and' && !/^(\(\\A [^:]*: )*\(\[\](?!\(<>)/.test(text);
     const progress = tape.rarely(2) ? [make('WF', joined('or', this.actions), VARIABLES)] : [];
+    const conditions = [...progress, ...several(tape, 0, 3, condition).filter(isFairness)];
     return {
       init: make('and', start(X), start(Y)),
       next: joined('or', this.actions),
-      fairness: [...progress, ...several(tape, 0, 3, condition).filter(isFairness), ...(tape.rarely(8) ? [literal(true)] : [])],
+      fairness: [...(tape.rarely(6) ? [] : conditions), ...(tape.rarely(8) ? [literal(true)] : [])],
       constraints: tape.rarely(8) ? [make('or', this.predicate([]), this.comparison([]))] : [],
       actionConstraints: tape.rarely(10) ? [make('or', this.change([]), this.comparison([]))] : [],
       claims: [],
@@ -296,7 +320,7 @@ export class Models {
       make('always', make('eventually', action)),
       make(tape.of(['always', 'eventually']), action),
       make('~>', predicate, action),
-      steps(make('prime', action)),
+      steps(make(tape.of(['prime', 'unchanged']), action)),
       steps(make('eventually', predicate)),
       make('always', make('enabled', make('eventually', predicate))),
     ]);

@@ -1,4 +1,5 @@
 /** Disguises that leave the right term to the configuration. The module has a wrong one, or only a constant. */
+import { pick } from './chance.ts';
 import { addDefinition, type Definer } from './definitions.ts';
 import { elementsOf, evaluate } from './evaluate.ts';
 import { enablings, partsFor } from './parts.ts';
@@ -7,7 +8,7 @@ import { literal, make, SIZE, type Term, X } from './terms.ts';
 import type { Disguise, Site } from './writer.ts';
 
 /** Defines the replacement in the root module. There it can use the variables, but nothing else that the site can. */
-function replacement(site: Site, parts: readonly Part[]): string | undefined {
+export function replacement(site: Site, parts: readonly Part[]): string | undefined {
   const { writer, term, scope } = site;
   const passed = new Set(parts.map((part) => part.term.text));
   const hidden = partsFor(term, scope, writer.root.declared, ({ text }) => passed.has(text)).filter((part) => !passed.has(part.term.text));
@@ -44,7 +45,7 @@ function configure(site: Site, parts: readonly Part[], name: string, where: stri
 
 /** Bodies of another level than the term. */
 function otherLevels({ writer, term, scope, tape }: Site): readonly Term[] {
-  if (!tape.rarely(3) || term.type === 'set' || term.type === 'tuple') return [];
+  if (!tape.rarely(3) || writer.style.isForOldTlc || term.type === 'set' || term.type === 'tuple') return [];
   if (term.level > 0) {
     writer.features.add('override raises a level');
     return term.type === 'number' ? [literal(tape.below(SIZE))] : [literal(true), literal(false)];
@@ -60,7 +61,8 @@ export const overridden: Definer = (site, parts) => {
   const { module } = scope;
   const name = module.fresh(tape.rarely(6) ? 'L' : 'D');
   const isVisible = module === writer.root || (module.family.isRoot && name.startsWith('D'));
-  const where = isVisible && (module === writer.root || !tape.rarely(3)) ? '' : `[${module.name}] `;
+  const seer = isVisible && tape.rarely(3) ? writer.root : module;
+  const where = isVisible && (module === writer.root || !tape.rarely(3)) ? '' : `[${seer.name}] `;
   if (!configure(site, parts, name, where)) return undefined;
   if (where !== '') writer.features.add('override in one module');
   const others = otherLevels(site);
@@ -70,7 +72,7 @@ export const overridden: Definer = (site, parts) => {
 export const constant: Definer = (site, parts) => {
   const { writer, term, scope, tape } = site;
   if (!scope.module.family.isRoot || parts.some(({ over }) => over.length > 0)) return undefined;
-  if (term.level > 0 && (parts.length === 0 || !tape.rarely(3))) return undefined;
+  if (term.level > 0 && (parts.length === 0 || writer.style.isForOldTlc || !tape.rarely(3))) return undefined;
   // A constant has the level of its arguments.
   if (term.level !== 2 && parts.some((part) => part.term.level === 2)) return undefined;
   const name = writer.unique('C');
@@ -95,7 +97,7 @@ export const standardOperator: Disguise = (site) => {
   const { writer, term, scope, tape } = site;
   const { module } = scope;
   if (term.level > 2 || term.type === 'tuple') return undefined;
-  const probe = tape.of(PROBES);
+  const probe = pick(tape, PROBES);
   const [used, line] = [`uses ${probe.name}`, `${probe.name} <- Other${probe.name}`];
   const imported = `INSTANCE ${probe.module}`;
   if (!writer.features.has(used) && !tape.rarely(3)) {

@@ -29,7 +29,7 @@ export function withOperators(parts: readonly Part[], scope: Scope, tape: Tape):
     const { term, over } = part;
     const inside = partsOf(term, ({ text }) => scope.known.has(text));
     const variable = inside.find((t) => t !== term && t.op === 'variable');
-    if (variable === undefined || over.length > 1 || !tape.rarely(3)) return part;
+    if (variable === undefined || over.length > 1 || !tape.rarely(term.type === 'tuple' ? 20 : 3)) return part;
     if (!parts.some((other) => other.term === variable)) added.set(variable.text, asValue(variable));
     return { term, over: [...over, variable] };
   });

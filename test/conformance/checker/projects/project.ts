@@ -4,15 +4,17 @@
  */
 import { pick, shuffled, tapeOf } from './chance.ts';
 import * as definitions from './definitions.ts';
-import { idiom, twoBounds } from './idioms.ts';
-import { inInstance, instantiatedAgain } from './instances.ts';
+import { featuresOf } from './features.ts';
+import { bullets, idiom, twoBounds } from './idioms.ts';
+import { inInstance, instantiatedAgain, operatorInInstance } from './instances.ts';
 import { type Answer, answerOf, type Meaning } from './meaning.ts';
 import { addMistake } from './mistakes.ts';
 import { Models } from './models.ts';
 import { constant, overridden, standardOperator } from './overrides.ts';
 import { partsFor } from './parts.ts';
+import { probed } from './probes.ts';
 import { asValue, bind, type Scope } from './scope.ts';
-import { make, partsOf, type Term, VARIABLES } from './terms.ts';
+import { make, partsOf, type Term, VARIABLES, X, Y } from './terms.ts';
 import { type Disguise, type Style, Writer } from './writer.ts';
 
 export interface Project {
@@ -38,46 +40,66 @@ const REWRITES: Readonly<Record<string, Disguise>> = {
   'unnamed instance': inInstance('unnamed'),
   'parameterised instance': inInstance('parameterised'),
   'instance in LET': inInstance('LET'),
+  exchanged: definitions.exchanged,
   idiom,
+  bullets,
+  probe: probed(false),
 };
 const OVERRIDES: Readonly<Record<string, Disguise>> = {
   override: calling(overridden),
   'override with all parameters': calling(overridden, () => new Map()),
   constant: calling(constant),
   'standard operator': standardOperator,
+  'probe of an override': probed(true),
 };
 /** These seldom apply, so they are tried first. */
 const CHANCES: Readonly<Record<string, Disguise>> = {
   'called again': definitions.calledAgain,
   'instantiated again': instantiatedAgain,
+  quantifying: definitions.quantifying,
   'two bounds': twoBounds,
 };
 
-/** @param canOverride whether the level of a text may differ from that of its term */
 function styleOf(seed: string, isBeyondTlc: boolean, canOverride: boolean, plain: ReadonlySet<string>): Style {
   const tape = tapeOf(`${seed} style`, 50);
-  const all = Object.entries({ ...REWRITES, ...(canOverride && OVERRIDES) });
+  const all = Object.entries({ ...REWRITES, ...(canOverride && OVERRIDES) }).filter(([name]) => canOverride || name !== 'instance in LET');
   const usual = all.filter(([name]) => ['definition', 'override', 'named instance'].includes(name));
   const disguises = [...shuffled(tape, all).slice(0, tape.of([2, 4, 8])), ...usual.filter(() => !tape.rarely(3))];
-  const definers = [definitions.definition, ...(canOverride ? [overridden, overridden, constant] : [])];
+  const definers = [definitions.definition, operatorInInstance, ...(canOverride ? [overridden, overridden, overridden, constant] : [])];
   const nameOperator: Style['nameOperator'] = (site, over) => {
     const parts = over.map(asValue);
     const [, inner] = bind(site.scope, parts);
     const needed = partsFor(site.term, inner, site.scope.module.declared);
     return needed.every(({ term }) => over.includes(term)) ? pick(site.tape, definers)({ ...site, scope: inner }, parts) : undefined;
   };
-  return { seed, disguises, chances: Object.entries(CHANCES), nameOperator, isBeyondTlc, plain };
+  return {
+    seed,
+    disguises,
+    chances: Object.entries(CHANCES),
+    nameOperator,
+    nameAction: definitions.namedAction,
+    canOverride,
+    isBeyondTlc,
+    isForOldTlc: !isBeyondTlc && tape.rarely(4),
+    plain,
+  };
 }
 
-function configure(writer: Writer, meaning: Meaning, usesSpecification: boolean): readonly string[] {
+function configure(writer: Writer, meaning: Meaning, usesSpecification: boolean, hasView: boolean): readonly string[] {
   const { root, overrides } = writer;
+  if (hasView) writer.features.add('VIEW');
   const entry = (keyword: string, term: Term, disguises: number, assigns = false): readonly string[] => {
     const path = [keyword];
     const isConstant = keyword === 'ASSUME';
-    const scope: Scope = { module: root, known: root.declared, taken: [], path, assigns, isConstant, isInInstance: false };
+    const module = isConstant && term.level === 0 && writer.sites.size % 2 === 1 ? writer.module(root.family, new Map()) : root;
+    const scope: Scope = { module, known: module.declared, taken: [], path, assigns, isConstant, isInInstance: false };
     writer.density = Math.min(0.2, disguises / partsOf(term).length);
     const text = writer.write(term, scope, 0.6);
-    if (keyword === 'ASSUME') return root.units.push(`ASSUME ${text}`) ? [] : [];
+    if (isConstant) {
+      module.units.push(`ASSUME ${text}`);
+      if (module !== root) root.extended.add(module.name);
+      return [];
+    }
     // TLC applies only `Name <- Other` to the names in a configuration.
     const isName = /^D\d+$/.test(text) && overrides.every((line) => !line.startsWith(`${text} `) || /<- R/.test(line));
     const name = isName ? text : writer.unique('Top');
@@ -93,6 +115,7 @@ function configure(writer: Writer, meaning: Meaning, usesSpecification: boolean)
     ...meaning.constraints.flatMap((term) => entry('CONSTRAINT', term, 1)),
     ...meaning.actionConstraints.flatMap((term) => entry('ACTION_CONSTRAINT', term, 1)),
     ...meaning.claims.flatMap(({ keyword, formula }) => entry(keyword, formula, 2)),
+    ...(hasView ? entry('VIEW', make('tuple', Y, make('sum', X, Y)), 1) : []),
     `CHECK_DEADLOCK ${meaning.checksDeadlock ? 'TRUE' : 'FALSE'}`,
   ];
 }
@@ -113,11 +136,15 @@ export function projectOf(seed: string, without: ReadonlySet<string> = new Set()
   if (expected === undefined) throw new Error(`The model of seed ${seed} has no single answer`);
   const style = styleOf(seed, isBeyondTlc, mistake !== 'level', without);
   const writer = new Writer(without.has('disguises') ? { ...style, disguises: [], chances: [] } : style, mistake ? undefined : meaning);
+  if (!without.has('disguises') && !tape.rarely(3)) {
+    const actions = meaning.next.args.flatMap((action) => (action.binds ? action.args.slice(1) : [action]));
+    for (const { text } of [meaning.next, ...actions]) writer.actions.add(text);
+  }
   const claims = mistake === 'level' ? [models.wrongClaim()] : meaning.claims;
-  const lines = configure(writer, { ...meaning, claims }, meaning.fairness.length > 0 || !tape.rarely(3));
+  const lines = configure(writer, { ...meaning, claims }, meaning.fairness.length > 0 || !tape.rarely(3), tape.rarely(12));
   if (mistake === 'other') addMistake(writer, tape);
   if (mistake === 'level') writer.features.add('mistake: level');
-  if (claims.filter(({ keyword }) => keyword === 'PROPERTY').length > 1) writer.features.add('several properties');
+  for (const feature of featuresOf(meaning)) writer.features.add(feature);
   if (isBeyondTlc) writer.features.add('beyond TLC');
   const config = [...lines, ...writer.overrides.map((line) => `CONSTANT ${line}`), ''].join('\n');
   const files = Object.fromEntries([...writer.modules.map((module) => [`${module.name}.tla`, module.text()]), ['Main.cfg', config]]);

@@ -40,6 +40,10 @@ export class Module {
   readonly extended = new Set<string>();
   readonly units: string[] = [];
   readonly templates: Template[] = [];
+  /** The modules that were made for this one to extend. */
+  readonly extensions: Module[] = [];
+  /** The names of actions, by their text and parameters. */
+  readonly actions = new Map<string, string>();
   private locals = 0;
 
   constructor(name: string, family: Family, declared: Known) {
@@ -71,6 +75,8 @@ export interface Scope {
   readonly isConstant: boolean;
   /** Whether a named instance is around. */
   readonly isInInstance: boolean;
+  /** Whether the innermost disguise is that of a temporal formula. */
+  readonly isTemporal?: boolean;
 }
 
 /** The scope of a new definition in a module. */

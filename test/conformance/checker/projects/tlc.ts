@@ -22,7 +22,15 @@ const VERDICTS: Readonly<Record<string, Answer['verdict']>> = {
   ...{ 2104: 'assumption', 2114: 'deadlock', 2116: 'liveness' },
 };
 
-export function answerIn(output: string): Answer {
+function behaviourIn(output: string): string | undefined {
+  const states = [...output.matchAll(/STARTMSG 2217:4 @!@!@\n([^@]*)/g)].map(([, text = '']) =>
+    [/x = (\d)/, /y = (\d)/].map((v) => v.exec(text)?.[1]).join(''),
+  );
+  const loop = output.includes('STARTMSG 2218:') ? states.length : /STARTMSG 2122:4 @!@!@\n(\d+)/.exec(output)?.[1];
+  return loop === undefined ? undefined : `${states.join(' ')} back to ${loop}`;
+}
+
+function answerIn(output: string): Answer {
   const [, code, text = ''] = /STARTMSG (\d+):1 @!@!@\n([\s\S]*?)@!@!@ENDMSG/.exec(output) ?? [];
   const [, generated, distinct] = /STARTMSG 2199:0 @!@!@\n(\d+) states generated, (\d+) distinct/.exec(output) ?? [];
   if (code === undefined && output.includes('STARTMSG 2193:'))
@@ -32,6 +40,7 @@ export function answerIn(output: string): Answer {
   const verdict = VERDICTS[code] ?? (output.includes('STARTMSG 2189:') ? 'error' : 'refused');
   return {
     verdict,
+    behaviour: behaviourIn(output),
     message: `${code} ${text} ${ofParser}`
       .replace(/@!@!@.*|TLC threw[\s\S]*?exception was a/g, '')
       .replace(/\s+/g, ' ')
@@ -39,6 +48,8 @@ export function answerIn(output: string): Answer {
       .trim(),
   };
 }
+
+const dated = (output: string): Answer => ({ ...answerIn(output), ...(/Version 2\.[01]\d /.test(output) && { isOld: true }) });
 
 export function save(folder: string, files: Files): void {
   mkdirSync(folder, { recursive: true });
@@ -54,7 +65,19 @@ function outputs(jar: string, projects: readonly Files[], isAlone: boolean): rea
     projects.forEach((files, i) => void save(join(work, String(i)), files));
     if (isAlone)
       return folders.map(
-        (folder) => java('-XX:TieredStopAtLevel=1', 'tlc2.TLC', '-tool', '-metadir', join(folder, 'states'), join(folder, 'Main')).stdout,
+        (folder) =>
+          java(
+            '-XX:TieredStopAtLevel=1',
+            'tlc2.TLC',
+            '-tool',
+            '-fp',
+            '0',
+            '-lncheck',
+            'final',
+            '-metadir',
+            join(folder, 'states'),
+            join(folder, 'Main'),
+          ).stdout,
       );
     const { status, stderr, error } = java(...JAVA_OPTIONS, DRIVER, ...folders);
     if (status !== 0) throw new Error(`TLC did not finish its projects: ${error ?? stderr}`);
@@ -66,15 +89,15 @@ function outputs(jar: string, projects: readonly Files[], isAlone: boolean): rea
 
 /** Starts TLC in the usual way, once for each project. */
 export function tlcAnswersAlone(jar: string, projects: readonly Files[]): readonly Answer[] {
-  return outputs(jar, projects, true).map(answerIn);
+  return outputs(jar, projects, true).map(dated);
 }
 
 /** Checks all projects in one JVM. @param cache a folder that keeps the answers */
 export function tlcAnswers(jar: string, projects: readonly Files[], cache?: string): readonly Answer[] {
-  if (cache === undefined) return outputs(jar, projects, false).map(answerIn);
+  if (cache === undefined) return outputs(jar, projects, false).map(dated);
   const digest = (...data: readonly (string | Buffer)[]): string =>
     data.reduce((hash, one) => hash.update(one), createHash('sha256')).digest('hex');
-  const tool = digest(readFileSync(jar), readFileSync(DRIVER));
+  const tool = digest(...[jar, DRIVER, new URL(import.meta.url)].map((path) => readFileSync(path)));
   const pathOf = (files: Files): string => join(cache, `${digest(tool, JSON.stringify(files))}.json`);
   const missing = projects.filter((files) => !existsSync(pathOf(files)));
   mkdirSync(cache, { recursive: true });

@@ -26,8 +26,13 @@ export interface Style {
   readonly chances: Style['disguises'];
   /** Defines an operator with exactly these parameters. */
   readonly nameOperator: (site: Site, over: readonly Term[]) => string | undefined;
+  /** Whether the level of a text may differ from that of its term. */
+  readonly canOverride: boolean;
+  readonly nameAction: Disguise;
   /** Whether to write what only Lockstep can check. */
   readonly isBeyondTlc: boolean;
+  /** Whether to avoid what TLC 2.19 and earlier refuse. */
+  readonly isForOldTlc: boolean;
   /** The sites that stay plain, to shrink a project. */
   readonly plain: ReadonlySet<string>;
 }
@@ -43,6 +48,8 @@ export class Writer {
   /** The modules that can be instantiated again, with the names of their parameters. */
   readonly instantiable: (Template & { readonly module: string; readonly parameters: readonly string[] })[] = [];
   readonly features = new Set<string>();
+  /** The actions that get a name, by their text. The checker treats an action specially if Next and a fairness condition share it. */
+  readonly actions = new Set<string>();
   readonly sites = new Set<string>();
   /** Counts the texts that are right only for the present values of the parameters around them. They must not be used again. */
   specifics = 0;
@@ -66,8 +73,10 @@ export class Writer {
 
   module(family: Family, declared: Known, name: string = this.unique('M')): Module {
     const module = new Module(name, family, declared);
-    const tape = tapeOf(`${this.style.seed} ${name}`, 2);
+    const tape = tapeOf(`${this.style.seed} ${name}`, 3);
     if (family.base !== undefined && declared.size > 0) module.extended.add(family.base.name);
+    // The assumptions of an instance are not checked.
+    if (!family.isRoot && tape.rarely(8)) module.units.push('ASSUME FALSE');
     if (this.style.disguises.length > 0 && tape.rarely(5)) module.units.push(`${tape.of(['', 'LOCAL '])}INSTANCE Naturals`);
     else module.extended.add('Naturals');
     this.modules.push(module);
@@ -88,16 +97,24 @@ export class Writer {
   /** @param odds how likely a disguise is */
   write(term: Term, scope: Scope, odds: number = this.density * (term.level === 3 ? 3 : term.args.length === 0 ? 0.5 : 1)): string {
     const binding = scope.known.get(term.text);
+    if (binding?.term.level === 3) this.features.add('temporal operator with arguments');
     if (binding !== undefined) return applied(binding.name, this.plainly(binding.over, scope));
     if (term.op === 'variable' || term.op === 'bound') throw new Error(`${term.text} has no name in ${scope.module.name}`);
     const isFree = odds > 0 && !isStep(term);
+    const named = isFree && this.actions.has(term.text) && this.disguised(term, scope, 0.95, [['named action', this.style.nameAction]]);
+    if (named) return named;
     const again = isFree && term.args.length > 0 && this.disguised(term, scope, term.level === 3 ? 0.8 : 0.25, this.style.chances);
-    return again || (isFree && this.disguised(term, scope, odds)) || this.operation(term, scope, (t, at) => this.write(t, at));
+    return again || (isFree && this.disguised(term, scope, odds)) || this.outermost(term, scope);
   }
 
   /** Writes the body of a definition, which is often disguised again. */
   body(term: Term, scope: Scope): string {
     return this.write(term, scope, 0.3);
+  }
+
+  /** Writes the operator of a term itself, and may disguise its operands. */
+  outermost(term: Term, scope: Scope): string {
+    return this.operation(term, scope, (t, at) => this.write(t, at));
   }
 
   /** Writes terms without disguises. */
@@ -110,6 +127,7 @@ export class Writer {
   private operation(term: Term, outer: Scope, write: (term: Term, scope: Scope) => string): string {
     if (term.op === 'literal') return term.text;
     const scope = ['enabled', 'WF', 'SF'].includes(term.op) ? { ...outer, assigns: true } : outer;
+    if (scope !== outer && scope.isInInstance) this.features.add('ENABLED in an instance');
     if (term.binds === undefined)
       return format(
         term.op,
@@ -127,10 +145,17 @@ export class Writer {
     const tape = tapeOf(`${this.style.seed} ${id}`, 400);
     for (let tries = 0; tries < 4; tries++) {
       const [name, disguise] = pick(tape, disguises);
-      const text = disguise({ writer: this, term, tape, scope: { ...scope, path: [...scope.path, `${name}${tape.below(100)}`] } });
+      const text = disguise({
+        writer: this,
+        term,
+        tape,
+        scope: { ...scope, isTemporal: term.level === 3, path: [...scope.path, `${name}${tape.below(100)}`] },
+      });
       if (text === undefined) continue;
       this.features.add(name);
-      if (hasSteps(term) && (scope.isInInstance || /instan|subexpression/.test(name))) this.features.add('hidden [][A]_v');
+      if (hasSteps(term) && (scope.isInInstance || /instan|subexpression|exchanged/.test(name))) this.features.add('hidden [][A]_v');
+      if (term.level === 3 && scope.path[0] === 'PROPERTY') this.features.add('split in a disguise');
+      if (term.level === 3 && name.includes('LET')) this.features.add('temporal LET');
       this.sites.add(id);
       return text;
     }
@@ -141,11 +166,14 @@ export class Writer {
   argument({ term, over }: Part, outer: Scope): string {
     const scope = aside(outer, term);
     if (term.level > 1) this.features.add(term.level === 2 ? 'action as an argument' : 'temporal formula as an argument');
-    if (over.length > 0) this.features.add('operator as an argument');
+    if (over.length > 0) this.features.add(term.type === 'tuple' ? 'subscript as an operator' : 'operator as an argument');
+    if (term.level === 3) this.features.add('temporal operator with arguments');
     if (over.length === 0) return this.write(term, scope);
     const binding = scope.known.get(term.text);
     if (binding?.over.map(({ text }) => text).join() === over.map(({ text }) => text).join()) return binding.name;
-    const named = this.disguised(term, scope, 0.6, [['operator by name', (site) => this.style.nameOperator(site, over)]]);
+    const named = this.disguised(term, scope, term.binds ? 0.3 : 0.7, [
+      ['operator by name', (site) => this.style.nameOperator(site, over)],
+    ]);
     if (named !== undefined) return named;
     const [names, inner] = bind(scope, over.map(asValue));
     this.features.add('LAMBDA');
@@ -153,6 +181,7 @@ export class Writer {
   }
 
   call(name: string, parts: readonly Part[], scope: Scope): string {
+    if (parts.length > 0 && scope.isTemporal) this.features.add('temporal operator with arguments');
     return applied(
       name,
       parts.map((part) => this.argument(part, scope)),
