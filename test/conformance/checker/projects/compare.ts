@@ -36,7 +36,11 @@ function outcomeOf(project: Project, ours: Answer, tlc: Answer | undefined): str
   if (tlc !== undefined && !isRight(project, tlc)) return tolerated(OF_TLC, project, tlc);
   if (tlc !== undefined && tlc.generated !== ours.generated) return undefined;
   const hasBoth = tlc?.behaviour !== undefined && ours.behaviour !== undefined;
-  if (hasBoth && tlc.behaviour !== ours.behaviour) return tolerated(OF_COUNTEREXAMPLES, project, tlc);
+  if (hasBoth && tlc.behaviour !== ours.behaviour) {
+    const [states = ''] = ours.behaviour.split(' back');
+    const stutters = tlc.behaviour === `${states} back to ${states.split(' ').length}`;
+    return tolerated(OF_COUNTEREXAMPLES, project, { ...tlc, message: stutters ? 'stutters' : 'differs' });
+  }
   return `agreed: ${project.expected.verdict}`;
 }
 

@@ -139,6 +139,7 @@ export const OF_TLC: readonly Tolerated[] = [
 
 /** Where both find a temporal violation, but show different behaviours. */
 export const OF_COUNTEREXAMPLES: readonly Tolerated[] = [
+  { name: 'TLC ends the same states with stuttering', manual: 'TLC may end it with stuttering', answer: /^liveness stutters / },
   { name: 'another counterexample with IF', manual: 'an `IF` between temporal formulas', features: ['temporal IF'], answer: /^/ },
   {
     name: 'another counterexample with a VIEW',

@@ -11,13 +11,16 @@ export class Models {
   private readonly tape: Tape;
   /** Whether to use formulas that only Lockstep can check. */
   private readonly isBeyondTlc: boolean;
+  /** Whether to aim at cycles that are fair only because they avoid the states in which an action is enabled. */
+  private readonly isStrong: boolean;
   /** The set of most quantifiers, so that they can share a definition. */
   private readonly usual: Term;
   private actions: readonly Term[] = [];
   /** The action of a process, if the model has processes. */
   private process: { readonly name: Term; readonly action: Term } | undefined;
 
-  constructor(tape: Tape, isBeyondTlc: boolean) {
+  constructor(tape: Tape, isBeyondTlc: boolean, isStrong: boolean) {
+    this.isStrong = isStrong;
     this.tape = tape;
     this.isBeyondTlc = isBeyondTlc;
     this.usual = this.set([]);
@@ -229,6 +232,7 @@ export class Models {
   private claim(init: Term): () => Claim {
     const { tape } = this;
     const property = (formula: () => Term) => (): Claim => ({ keyword: 'PROPERTY', formula: formula() });
+    if (this.isStrong) return property(() => this.liveness([], tape.below(2)));
     if (tape.rarely(20))
       return () => ({
         keyword: 'ASSUME',
@@ -259,7 +263,23 @@ export class Models {
     // TLC takes `[]P` and `[][A]_v` for other parts of a specification.
     const isFairness = ({ op, text }: Term): boolean => op !== 'and' && !/^(\(\\A [^:]*: )*\(\[\](?!\(<>)/.test(text);
     const progress = tape.rarely(2) ? [make('WF', joined('or', this.actions), VARIABLES)] : [];
-    const conditions = [...progress, ...several(tape, 0, 3, condition).filter(isFairness)];
+    // Such an action is seldom a step of the model, so a fair cycle must avoid the few states that enable it.
+    const rare = (): Term => {
+      const v = this.variable();
+      return make(
+        'SF',
+        make(
+          'and',
+          make('=', X, this.constant([])),
+          make(tape.of(['=', '#']), Y, this.constant([])),
+          make('becomesOneOf', v, this.set([])),
+        ),
+        v,
+      );
+    };
+    const conditions = this.isStrong
+      ? [make('WF', joined('or', this.actions), VARIABLES), ...several(tape, 2, 3, rare), ...several(tape, 0, 1, () => this.fair([]))]
+      : [...progress, ...several(tape, 0, 3, condition).filter(isFairness)];
     return {
       init: make('and', start(X), start(Y)),
       next: joined('or', this.actions),
@@ -301,7 +321,7 @@ export class Models {
   model(): Meaning {
     const { tape } = this;
     let system = this.system();
-    const least = tape.of([3, 6, 6, 9]);
+    const least = this.isStrong ? 10 : tape.of([3, 6, 6, 9]);
     for (let tries = 0; tries < 20 && spaceOf(system).size < least; tries++) system = this.system();
     const isFalse = tape.rarely(2);
     const trueOnes = several(tape, isFalse ? 0 : 1, isFalse ? 1 : 3, () => this.sharpClaim(system, true)).flat();

@@ -125,7 +125,7 @@ export function projectOf(seed: string, without: ReadonlySet<string> = new Set()
   const tape = tapeOf(seed, 12_000);
   const isBeyondTlc = tape.rarely(8);
   const mistake = tape.rarely(12) ? tape.of(['level', 'other']) : undefined;
-  const models = new Models(tape, isBeyondTlc);
+  const models = new Models(tape, isBeyondTlc, tapeOf(`${seed} strong`, 1).rarely(8));
   const whole = models.model();
   const optional: string[] = [];
   const kept = <T>(what: string, items: readonly T[]): readonly T[] =>
