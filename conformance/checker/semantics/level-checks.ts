@@ -1,7 +1,7 @@
 /** SANY's level checks (Specifying Systems, 17.2), which reject ill-formed temporal formulas and double primes. */
 import type { Loc } from '../common/errors.ts';
-import { type ConstSym, calledBy, forEachChild, type OpSym, type ParamSym, type VarSym, type X, type XOf } from './ir.ts';
-import { levelOf, levelOfOperator } from './levels.ts';
+import { type ConstSym, calledBy, forEachChild, type OpSym, type VarSym, type X, type XOf } from './ir.ts';
+import { levelOf, levelOfOperator, primes } from './levels.ts';
 import { type Entry, LevelError, type Mistakes } from './scope.ts';
 
 /** Operators whose operands must not be actions. */
@@ -17,10 +17,9 @@ export function checkLevels(
   assumptions: readonly { readonly body: X }[],
   mistakes: Mistakes | undefined,
 ): void {
-  const known = new Map<ParamSym, boolean>();
   const check = (x: X): void => {
     if (x.k === 'prim') checkPrimitive(x);
-    else if (x.k === 'call') checkCall(x, known);
+    else if (x.k === 'call') checkCall(x);
     else if (x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness') {
       if (levelOf(x.sub) > 1) fail(`The subscript of ${SUBSCRIPTED[x.k]} has a prime`, x.loc);
       if (levelOf(x.action) === 3) fail(`The A of ${SUBSCRIPTED[x.k]} is a temporal formula`, x.loc);
@@ -44,12 +43,11 @@ export function checkLevels(
 
 /** Checks that no replacement has put a prime under another one. @throws TlaError `parse` */
 export function checkPrimes(definitions: readonly OpSym[]): void {
-  const known = new Map<ParamSym, boolean>();
   const parts = new Set(definitions.flatMap(({ body }) => body ?? []));
   for (const x of parts) {
     forEachChild(x, (child) => parts.add(child));
     for (const op of calledBy(x)) if (op.k === 'op' && op.body !== undefined) parts.add(op.body);
-    if (x.k === 'call') checkCall(x, known);
+    if (x.k === 'call') checkCall(x);
     else if (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED')) checkPrimitive(x);
   }
 }
@@ -109,39 +107,11 @@ function checkPrimitive({ op, args, loc }: XOf<'prim'>): void {
   if (LOGICAL.has(op) && args.some((a) => levelOf(a) === 3)) fail(`${op} joins an action and a temporal formula`, loc);
 }
 
-function checkCall({ op, args, loc }: XOf<'call'>, known: Map<ParamSym, boolean>): void {
+function checkCall({ op, args, loc }: XOf<'call'>): void {
   if (op.k !== 'op') return;
   op.params.forEach((param, i) => {
     const arg = args[i];
-    if (arg !== undefined && arg.k !== 'opArg' && levelOf(arg) > 1 && isPrimed(op, param, known))
+    if (arg !== undefined && arg.k !== 'opArg' && levelOf(arg) > 1 && primes(op, param))
       fail(`${op.name} primes its argument ${i + 1}, which already contains a prime`, loc);
   });
-}
-
-/** Whether the definition primes this parameter. */
-function isPrimed(op: OpSym, param: ParamSym, known: Map<ParamSym, boolean>): boolean {
-  const before = known.get(param);
-  if (before !== undefined) return before;
-  known.set(param, false); // the provisional answer for a recursive call
-  const visit = (x: X, below: boolean): boolean => {
-    if (x.k === 'ref') return below && x.sym === param;
-    let found = false;
-    if (x.k === 'call') {
-      const callee = x.op;
-      return x.args.some((a, i) => {
-        if (a.k === 'opArg') return a.op.k === 'op' && a.op.captures && a.op.body !== undefined && visit(a.op.body, below);
-        const inner = callee.k === 'op' ? callee.params[i] : undefined;
-        return visit(a, below || (callee.k === 'op' && inner !== undefined && isPrimed(callee, inner, known)));
-      });
-    }
-    // ENABLED A is a state predicate, whatever A is.
-    const under = x.k === 'prim' && x.op === 'ENABLED' ? false : below || (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
-    forEachChild(x, (child) => {
-      found ||= visit(child, under);
-    });
-    return found;
-  };
-  const answer = op.body !== undefined && visit(op.body, false);
-  known.set(param, answer);
-  return answer;
 }

@@ -1,4 +1,5 @@
 /** Levels of expressions (Specifying Systems, 17.2): 0 constant, 1 state, 2 action, 3 temporal. They are computed once all names are resolved. */
+import { nth } from '../common/cast.ts';
 import { RecursiveMemo } from '../common/memo.ts';
 import { boundBy, type Callee, forEachChild, type OpSym, type ParamSym, type X, type XOf } from './ir.ts';
 
@@ -7,20 +8,23 @@ interface Level {
   readonly level: number;
   /** The free parameters that count. One that occurs only under ENABLED does not. */
   readonly params: readonly ParamSym[];
+  /** The free parameters that it primes. */
+  readonly primed: readonly ParamSym[];
 }
 
-const CONSTANT: Level = { level: 0, params: [] };
-const STATE: Level = { level: 1, params: [] };
-const TEMPORAL: ReadonlySet<string> = new Set(['[]', '<>', '~>', '-+->']);
+const CONSTANT: Level = { level: 0, params: [], primed: [] };
+const STATE: Level = { ...CONSTANT, level: 1 };
+const LEAST_LEVELS: ReadonlyMap<string, number> = new Map([
+  ...['boxAction', 'angleAction'].map((op) => [op, 2] as const),
+  ...['[]', '<>', '~>', '-+->', 'fairness', 'AA', 'EE'].map((op) => [op, 3] as const),
+]);
 
 const levels = new WeakMap<X, Level>();
 let memo = new RecursiveMemo(compute, CONSTANT, levels);
 
 /** The level of an expression. @param ofParameter the level of a free parameter's argument, which is otherwise constant */
 export function levelOf(x: X, ofParameter?: (sym: ParamSym) => number): number {
-  // A stack overflow leaves a computation open.
-  if (!memo.isIdle) memo = new RecursiveMemo(compute, CONSTANT, levels);
-  const { level, params } = memo.of(x);
+  const { level, params } = whole(x);
   return ofParameter === undefined ? level : params.reduce((most, sym) => Math.max(most, ofParameter(sym)), level);
 }
 
@@ -29,47 +33,62 @@ export function levelOfOperator(op: OpSym): number {
   return op.body === undefined ? 0 : levelOf(op.body);
 }
 
+/** Whether a definition primes its parameter, so that the argument must not be an action. */
+export function primes(op: OpSym, param: ParamSym): boolean {
+  return op.body !== undefined && whole(op.body).primed.includes(param);
+}
+
+function whole(x: X): Level {
+  // A stack overflow leaves a computation open.
+  if (!memo.isIdle) memo = new RecursiveMemo(compute, CONSTANT, levels);
+  return memo.of(x);
+}
+
 function join(a: Level, b: Level): Level {
-  const more = b.params.filter((sym) => !a.params.includes(sym));
-  return b.level <= a.level && more.length === 0 ? a : { level: Math.max(a.level, b.level), params: [...a.params, ...more] };
+  if (a === CONSTANT || b === CONSTANT) return a === CONSTANT ? b : a;
+  const union = (one: Level['params'], other: Level['params']): Level['params'] =>
+    other.length === 0 ? one : [...new Set([...one, ...other])];
+  return { level: Math.max(a.level, b.level), params: union(a.params, b.params), primed: union(a.primed, b.primed) };
 }
 
 function without(of: Level, bound: readonly Callee[]): Level {
-  return bound.length === 0 || of.params.length === 0 ? of : { ...of, params: of.params.filter((sym) => !bound.includes(sym)) };
+  const free = (syms: Level['params']): Level['params'] => syms.filter((sym) => !bound.includes(sym));
+  return bound.length === 0 || of === CONSTANT ? of : { level: of.level, params: free(of.params), primed: free(of.primed) };
 }
 
 function compute(x: X): Level {
-  if (x.k === 'ref') return x.sym.k === 'var' ? STATE : x.sym.k === 'param' ? { level: 0, params: [x.sym] } : CONSTANT;
+  if (x.k === 'ref') return x.sym.k === 'var' ? STATE : ofOperator(x.sym);
   // A LET definition counts only where it is used.
   if (x.k === 'let') return memo.of(x.body);
   if (x.k === 'call') return ofCall(x);
-  // ENABLED A is a state predicate, whatever A is.
-  if (x.k === 'prim' && x.op === 'ENABLED') return STATE;
   let parts = CONSTANT;
   forEachChild(x, (part) => {
     parts = join(parts, memo.of(part));
   });
-  return join(without(parts, boundBy(x)), { level: leastLevel(x, parts), params: [] });
+  const op = x.k === 'prim' ? x.op : x.k === 'unboundedQuant' ? x.q : x.k;
+  // ENABLED A is a state predicate, whatever A is.
+  if (op === 'ENABLED') return { ...STATE, primed: parts.primed };
+  // An instance may substitute a constant for a variable. A parameter, however, may stand for a variable.
+  if ((op === "'" || op === 'UNCHANGED') && (parts.level > 0 || parts.params.length > 0))
+    return join(parts, { level: 2, params: [], primed: parts.params });
+  const level = LEAST_LEVELS.get(op);
+  return join(without(parts, boundBy(x)), level === undefined ? CONSTANT : { ...CONSTANT, level });
 }
 
 function ofCall({ op, args }: XOf<'call'>): Level {
   const own = ofOperator(op);
   // Every argument counts if the body is unknown, built in, or still open because it is recursive.
-  const body = op.k === 'op' && op.body !== undefined && op.native === undefined && !op.recursive ? levels.get(op.body) : undefined;
-  const counted = args.filter((_, i) => body === undefined || (op.k === 'op' && body.params.some((sym) => sym === op.params[i])));
-  return counted.reduce((sum, arg) => join(sum, arg.k === 'opArg' ? ofOperator(arg.op) : memo.of(arg)), own);
+  const body = op.k === 'op' && op.body !== undefined && op.native === undefined ? levels.get(op.body) : undefined;
+  return args.reduce((sum, arg, i) => {
+    const given = arg.k === 'opArg' ? ofOperator(arg.op) : memo.of(arg);
+    if (body === undefined || op.k !== 'op' || op.recursive) return join(sum, given);
+    const param = nth(op.params, i);
+    const counted = body.params.includes(param) ? given : { ...CONSTANT, primed: given.primed };
+    return join(join(sum, counted), body.primed.includes(param) ? { ...CONSTANT, primed: given.params } : CONSTANT);
+  }, own);
 }
 
 function ofOperator(op: Callee): Level {
-  if (op.k === 'param') return { level: 0, params: [op] };
+  if (op.k === 'param') return { ...CONSTANT, params: [op] };
   return op.k === 'const' || op.body === undefined ? CONSTANT : without(memo.of(op.body), op.params);
-}
-
-function leastLevel(x: X, parts: Level): number {
-  if (x.k === 'boxAction' || x.k === 'angleAction') return 2;
-  if (x.k === 'fairness' || (x.k === 'unboundedQuant' && (x.q === 'AA' || x.q === 'EE'))) return 3;
-  if (x.k !== 'prim') return 0;
-  // An instance may substitute a constant for a variable. A parameter, however, may stand for a variable.
-  if (x.op === "'" || x.op === 'UNCHANGED') return parts.level === 0 && parts.params.length === 0 ? 0 : 2;
-  return TEMPORAL.has(x.op) ? 3 : 0;
 }

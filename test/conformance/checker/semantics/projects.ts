@@ -377,6 +377,7 @@ export const TEMPORAL: readonly Row[] = [
     config: 'SPECIFICATION Spec PROPERTY P',
     answer: 'ok',
   },
+  { title: 'a primed argument is primed in a LET', text: "Up(p) == LET q == p IN q' = 1\nBad == Up(x')", config: '', answer: 'parse' },
   { title: 'a temporal formula stands under ENABLED', text: 'P == ENABLED <>(x = 1)', config: '', answer: 'parse' },
   { title: 'a temporal formula stands in a step', text: 'P == [][<>(x = 1)]_x', config: '', answer: 'parse' },
   { title: 'a primed parameter stands under []', text: "Same(v) == v' = v\nP == <>[]Same(x)", config: 'PROPERTY P', answer: 'parse' },
