@@ -114,7 +114,7 @@ export const OF_TLC: readonly Tolerated[] = [
   {
     name: 'TLC checks a safety property as a temporal one',
     manual: 'TLC may report a violated `[]P` as a temporal violation',
-    features: ['split in a disguise'],
+    features: ['split in a disguise', 'action as an argument'],
     answer: /^liveness .* instead of safety$/,
   },
   {
