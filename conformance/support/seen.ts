@@ -40,7 +40,8 @@ function shippedDigest(): string {
 
 /** Call this before the run, so that the result is never newer than its digests. */
 export function seenIn(cwd: string, reads: readonly Read[]): Seen {
-  const [own, others] = [new Map<string, string>(), [] as Digest[]];
+  const own = new Map<string, string>();
+  const others: Digest[] = [];
   const real = realpathSync(cwd);
   for (const file of new Set(reads.flatMap(({ files }) => files.map((path) => resolve(cwd, path))))) {
     const digest = fileDigest(file);

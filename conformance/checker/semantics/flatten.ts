@@ -89,8 +89,6 @@ class Copier {
 
   /** The operator that a name stands for, within an instance or outside of all. */
   operator<T extends Callee>(sym: T, instance: Instance | undefined = originOf(sym)?.instance): T | OpSym {
-    const substitute = sym.k === 'const' ? this.substituteOf(sym) : undefined;
-    if (substitute !== undefined && isCallee(substitute)) return this.root.operator(substitute) as T | OpSym;
     const by = sym.k === 'param' ? undefined : this.overrides.of(sym);
     if (sym.k === 'param' || by === undefined) return sym.k === 'op' ? this.copy(sym) : sym;
     if (by.k === 'op') return this.within(instance).copy(by);
@@ -138,8 +136,14 @@ class Copier {
     return { k: 'call', op: this.operator(sym), args: [], loc, replaces: sym, isRedrawn: true };
   }
 
+  /** The substitute of a constant operator, if this copier has one. */
+  private substituted(op: Callee): Callee {
+    const substitute = op.k === 'const' ? this.substituteOf(op) : undefined;
+    return substitute !== undefined && isCallee(substitute) ? substitute : op;
+  }
+
   private call(x: XOf<'call'>): X {
-    const { op, loc } = x;
+    const [op, loc] = [this.substituted(x.op), x.loc];
     const by = op.k === 'param' ? undefined : this.overrides.of(op);
     if (by?.k === 'const') return { k: 'ref', sym: by, loc, replaces: op };
     // The replacement of an associative operator need not be associative.
@@ -148,7 +152,7 @@ class Copier {
     const args = (by === undefined ? x.args : x.args.slice(x.args.length - by.params.length)).map((arg) => {
       if (arg.k !== 'opArg') return this.expression(arg);
       const isReplaced = arg.op.k !== 'param' && this.overrides.of(arg.op) !== undefined;
-      return { ...arg, op: this.operator(arg.op), ...(isReplaced && { replaces: arg.op }) };
+      return { ...arg, op: this.operator(this.substituted(arg.op)), ...(isReplaced && { replaces: arg.op }) };
     });
     return { k: 'call', op: this.operator(op, callers.get(x)), args, loc, ...(by && { replaces: op }) };
   }

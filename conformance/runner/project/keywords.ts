@@ -1,5 +1,6 @@
 /** Lists the parts of a configuration that a command leaves out before it evaluates anything, so that its result can name them. */
 import type { Config } from '../../checker/index.ts';
+import { typedAs } from '../compare/cast.ts';
 
 type Command = 'validate' | 'replay';
 
@@ -27,7 +28,7 @@ const UNUSED_BY: Readonly<Record<Naming, readonly [title: string, ...Command[]]>
 
 /** Returns entries such as `constraint Small`. */
 export function unusedParts(config: Config, command: Command): readonly string[] {
-  return (Object.keys(UNUSED_BY) as Naming[]).flatMap((part) => {
+  return typedAs<Naming[]>(Object.keys(UNUSED_BY)).flatMap((part) => {
     const [title, ...commands] = UNUSED_BY[part];
     return commands.includes(command) ? [config[part] ?? []].flat().map(({ name }) => `${title} ${name}`) : [];
   });

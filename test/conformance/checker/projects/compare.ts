@@ -38,7 +38,9 @@ function outcomeOf(project: Project, ours: Answer, tlc: Answer | undefined): str
   const hasBoth = tlc?.behaviour !== undefined && ours.behaviour !== undefined;
   if (hasBoth && tlc.behaviour !== ours.behaviour) {
     const [states = ''] = ours.behaviour.split(' back');
-    const stutters = tlc.behaviour === `${states} back to ${states.split(' ').length}`;
+    const [shown = '', back] = tlc.behaviour.split(' back to ');
+    const path = shown.split(' ');
+    const stutters = Number(back) === path.length && (shown === states || path.slice(0, -1).includes(path.at(-1) ?? ''));
     return tolerated(OF_COUNTEREXAMPLES, project, { ...tlc, message: stutters ? 'stutters' : 'differs' });
   }
   return `agreed: ${project.expected.verdict}`;

@@ -25,6 +25,12 @@ export const OF_LOCKSTEP: readonly Tolerated[] = [
     answer: /^refused ENABLED of an action that reads the next value/,
   },
   {
+    name: 'a replaced subscript is not about the variables of its instance',
+    manual: 'a subscript from outside the instance may lack a next value',
+    features: ['expression for a variable in ENABLED'],
+    answer: /^error The action A of <<A>>_v, WF_v\(A\) or SF_v\(A\) does not specify the next value/,
+  },
+  {
     name: 'Lockstep refuses ENABLED within itself',
     manual: 'within another use of its own definition',
     answer: /^refused .*within another use of its own definition/,
@@ -139,7 +145,7 @@ export const OF_TLC: readonly Tolerated[] = [
 
 /** Where both find a temporal violation, but show different behaviours. */
 export const OF_COUNTEREXAMPLES: readonly Tolerated[] = [
-  { name: 'TLC ends the same states with stuttering', manual: 'TLC may end it with stuttering', answer: /^liveness stutters / },
+  { name: 'TLC ends a cycle with stuttering', manual: 'TLC may end it with stuttering', answer: /^liveness stutters / },
   { name: 'another counterexample with IF', manual: 'an `IF` between temporal formulas', features: ['temporal IF'], answer: /^/ },
   {
     name: 'another counterexample with a VIEW',

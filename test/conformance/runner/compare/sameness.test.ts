@@ -1,14 +1,11 @@
 /** Equal states that the code can tell apart: by the order of a collection, by hidden fields, or by identity. */
 import fc from 'fast-check';
-import { enableMapSet, produce } from 'immer';
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
-
-enableMapSet();
 
 /** Everybody arrives, time passes, and then one of `Servable` is served. */
 const SPEC = `---- MODULE Desk ----
@@ -68,11 +65,11 @@ const KINDS = {
     copy: (c) => structuredClone(c),
     list: (c) => [...c].map(({ p }) => p),
   }),
-  immer: collection({
-    empty: new Set<number>(),
-    add: (c, p) => produce(c, (draft) => void draft.add(p)),
+  immer: collection<Record<string, boolean>>({
+    empty: {},
+    add: (c, p) => produce(c, (draft) => void Object.assign(draft, { [`p${p}`]: true })),
     copy: (c) => c,
-    list: (c) => [...c],
+    list: (c) => numbers(Object.keys(c)),
   }),
   symbol: hiding(
     (all, order) => ({ all, [ORDER]: order }),
