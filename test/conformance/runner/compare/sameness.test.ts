@@ -1,4 +1,5 @@
 /** Equal states that the code can tell apart: by the order of a collection, by hidden fields, or by identity. */
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
@@ -6,6 +7,7 @@ import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
+import { produce } from '../../../../src/core/immer.ts';
 
 /** Everybody arrives, time passes, and then one of `Servable` is served. */
 const SPEC = `---- MODULE Desk ----
