@@ -7,6 +7,8 @@ interface Probe {
   readonly test: string;
   /** Units for the module of the test. */
   readonly here?: readonly string[];
+  /** Units for a module `E@` in a file of its own. */
+  readonly external?: readonly string[];
   /** Units for the root module. */
   readonly root?: readonly string[];
   /** Lines for the configuration. `[?]` stands for what names the module of the test, if that is needed. */
@@ -38,6 +40,11 @@ function ofNames(tape: Tape): Probe {
     {
       here: ['RECURSIVE P@(_), Q@(_)', 'P@(p) == p = 0 \\/ Q@(p - 1)', 'Q@(p) == p # 0 /\\ P@(p - 1)'],
       test: 'P@(4) /\\ ~P@(3)',
+    },
+    {
+      external: ['CONSTANT K@', '---- MODULE N@ ----', 'CONSTANT L@', 'Q@ == K@ - L@', '====', 'J@(L@) == INSTANCE N@'],
+      here: ['P@(K@) == INSTANCE E@'],
+      test: 'P@(5)!J@(2)!Q@ = 3',
     },
     { here: [`${tape.of(['THEOREM', 'ASSUME'])} P@ == 1 < 2`], test: 'P@' },
     {
@@ -80,6 +87,19 @@ function ofOverrides(tape: Tape): Probe {
     { here: ['CONSTANT P@'], root: ['Q@ == 2'], config: ['P@ = 1', 'P@ <- Q@'], test: 'P@ = 2', isOfRoot: true },
     { here: ['CONSTANTS P@, Q@'], config: ['P@ <- Q@', 'Q@ = 2'], test: 'P@ = 2', isOfRoot: true },
     { here: ['CONSTANT P@(_, _)'], config: ['P@(1, 2) = 3', 'P@(2, 1) = 4'], test: 'P@(1, 2) = 3 /\\ P@(2, 1) = 4', isOfRoot: true },
+    {
+      external: ['CONSTANT K@', 'P@ == K@'],
+      here: ['J@ == INSTANCE E@ WITH K@ <- 1'],
+      config: ['P@ = [E@] 2'],
+      test: 'J@!P@ = 2',
+    },
+    {
+      external: ['P@ == 1'],
+      here: ['INSTANCE E@', 'J@ == INSTANCE E@'],
+      config: ['P@ = 2'],
+      test: 'P@ = 2 /\\ J@!P@ = 1',
+      isOfRoot: true,
+    },
     { here: ['P@ == 1'], config: ['Missing@ = 2'], test: 'P@ = 1' },
     {
       here: ['P@(p) == 0'],
@@ -103,6 +123,8 @@ export function probed(canOverride: boolean): Disguise {
     const where = module === writer.root ? '' : `[${module.name}]`;
     const filled = (lines: readonly string[] = []): readonly string[] =>
       lines.map((line) => line.replaceAll('@', number).replace('[?]', where));
+    if (probe.external !== undefined)
+      writer.module({ isRoot: false, names: { count: 0 }, base: undefined }, new Map(), `E${number}`).units.push(...filled(probe.external));
     module.units.push(...filled(probe.here));
     writer.root.units.push(...filled(probe.root));
     writer.overrides.push(...filled(probe.config));
