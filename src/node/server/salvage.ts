@@ -1,17 +1,16 @@
-import { setImmediate as pause } from 'node:timers/promises';
-import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
+import { type ProtocolName, protocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { openReplica, type Replica } from '../../replica/replica.ts';
 import type { EmbeddedApplication } from './application.ts';
 import { Chunks, type Guard } from './chunks/chunks.ts';
 import { load } from './chunks/loader.ts';
 import { decodeManifest } from './chunks/manifest.ts';
 import { Journal } from './digests/journal.ts';
-import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
+import { openDataFolder } from './disk/data-folder.ts';
 import { readIdentity, StoreError } from './disk/identity.ts';
 import { settingsFor } from './options.ts';
 import { type Replicated, replicated } from './state-machine.ts';
 import { runSlice, type Steps } from './world/steps.ts';
-import { realTimers } from './world/world.ts';
+import { type ChunkStore, type Disk, realTimers, type World } from './world/world.ts';
 
 /** Computes the state in the folder of a stopped server with one group, without asking other servers. */
 
@@ -21,22 +20,15 @@ export interface Salvaged<V> {
   readonly value: V;
 }
 
-const world = { ...realTimers, now: (): number => performance.now() };
-
-async function loadSnapshot<V, O, R>(store: DataFolder, replica: Replica, machine: Replicated<O, R, V>): Promise<void> {
-  const at = replica.machineAt();
-  const manifest = decodeManifest(at?.machine);
-  if (manifest === undefined) return at && machine.install(at);
-  await new Promise<void>((resolve, reject) => {
-    const guard: Guard = (f) => {
-      try {
-        f();
-      } catch (error) {
-        reject(error);
-      }
-    };
-    load({ chunks: new Chunks(store.chunks, 0, guard), world, guard }, manifest, undefined, machine.restorer(false), resolve);
-  });
+/** The contents of a stopped server's disk, and the settings that they were written with. */
+export interface Remains {
+  readonly self: string;
+  /** The members that the cluster began with. */
+  readonly members: readonly string[];
+  readonly protocol: ProtocolName;
+  readonly sessionTimeout: number;
+  readonly records: ReturnType<Disk['read']>;
+  readonly chunks: ChunkStore;
 }
 
 /** Applies the whole log, because the lost servers may have committed and acknowledged any entry of it (spec/store/Salvage.tla). */
@@ -48,6 +40,44 @@ export function* replay<V, O, R>(replica: Replica, machine: Replicated<O, R, V>,
   }
 }
 
+function replicaOf({ self, members, protocol, records: all }: Remains): Replica {
+  const records = all.filter(([{ part, index }]) => part !== 'meta' || index === 0);
+  const servers = [...new Set([self, ...members])].toSorted();
+  return withProtocol(protocol, (runnable) => {
+    const config = (known: readonly string[]) => runnable.config(members, (texts) => texts, known);
+    return openReplica({ runnable, self, group: 0, servers, acceptsUnlisted: true, config, records, tracer: undefined });
+  });
+}
+
+/** Loads the snapshot and applies the log, in the background. */
+export function salvageState<V, O, R>(
+  remains: Remains,
+  app: EmbeddedApplication<V, O, R>,
+  world: Pick<World, 'now' | 'soon'>,
+  done: (value: V) => void,
+  fail: (error: unknown) => void,
+): void {
+  const guard: Guard = (f) => {
+    try {
+      f();
+    } catch (error) {
+      fail(error);
+    }
+  };
+  guard(() => {
+    const replica = replicaOf(remains);
+    const machine = replicated(app, remains.sessionTimeout, app.digester && new Journal(app.digester, remains.records, world));
+    const work = replay(replica, machine, remains.protocol === 'multi-paxos');
+    const applyLog = (): void => (runSlice(work, world) ? done(machine.value()) : world.soon(() => guard(applyLog)));
+    const at = replica.machineAt();
+    const manifest = decodeManifest(at?.machine);
+    if (manifest !== undefined)
+      return load({ chunks: new Chunks(remains.chunks, 0, guard), world, guard }, manifest, undefined, machine.restorer(false), applyLog);
+    if (at !== undefined) machine.install(at);
+    applyLog();
+  });
+}
+
 /** @throws StoreError if the folder is in use or is no data folder @throws Error if the application cannot replay it */
 export async function salvage<V, O, R>(folder: string, app: EmbeddedApplication<V, O, R>): Promise<Salvaged<V>> {
   const identity = readIdentity(folder);
@@ -57,18 +87,10 @@ export async function salvage<V, O, R>(folder: string, app: EmbeddedApplication<
   const store = await openDataFolder(folder, { name: self, asked: {}, defaults: {} });
   try {
     const { members, sessionTimeout } = settingsFor({ self, peers: {} }, agreed, self);
-    const all = store.disk.read();
-    const records = all.filter(([{ part, index }]) => part !== 'meta' || index === 0);
-    const servers = [...new Set([self, ...members])].toSorted();
-    const replica = withProtocol(protocol, (runnable) => {
-      const config = (known: readonly string[]) => runnable.config(members, (texts) => texts, known);
-      return openReplica({ runnable, self, group: 0, servers, acceptsUnlisted: true, config, records, tracer: undefined });
-    });
-    const machine = replicated(app, sessionTimeout, app.digester && new Journal(app.digester, all, world));
-    await loadSnapshot(store, replica, machine);
-    const work = replay(replica, machine, protocol === 'multi-paxos');
-    while (!runSlice(work, world)) await pause();
-    return { cluster: agreed.cluster ?? '', value: machine.value() };
+    const remains = { self, members, protocol, sessionTimeout, records: store.disk.read(), chunks: store.chunks };
+    const world = { ...realTimers, now: (): number => performance.now() };
+    const value = await new Promise<V>((resolve, reject) => salvageState(remains, app, world, resolve, reject));
+    return { cluster: agreed.cluster ?? '', value };
   } finally {
     await store.close();
   }
