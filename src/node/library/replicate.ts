@@ -150,7 +150,8 @@ export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply
   options: Inferred<S, C, F> & MemberOptions,
 ): Promise<Member<S, C, ResultOf<F>>> {
   const given = serverOptions(options);
-  return startMember(options, given, prepare(asGiven<Machine<S, C>>(options), warnerOf(given)));
+  const { member } = await startMember<S, C, ResultOf<F>>(options, given, prepare(asGiven<Machine<S, C>>(options), warnerOf(given)));
+  return member;
 }
 
 export function warnerOf({ self, log }: ServerOptions): Warn {
@@ -163,10 +164,10 @@ export async function startMember<S, C, R>(
   options: MemberOptions,
   given: ServerOptions,
   prepared: Prepared<S, C>,
-): Promise<Member<S, C, R>> {
-  const { server, directory, problemWith, stop } = await startEmbedded(given, prepared.app, Object.keys(options.members)).catch((error) =>
-    explained(error, options.signal),
-  );
+  isRestoring = false,
+): Promise<{ readonly member: Member<S, C, R>; finishRestore(): void }> {
+  const starting = startEmbedded(given, prepared.app, Object.keys(options.members), isRestoring);
+  const { server, directory, store, problemWith, stop } = await starting.catch((error) => explained(error, options.signal));
   const host: Host<S> = {
     server,
     cluster: given.cluster ?? '',
@@ -188,5 +189,5 @@ export async function startMember<S, C, R>(
     },
     stop,
   };
-  return new MemberHandle(options.name, prepared, host, options.timeout);
+  return { member: new MemberHandle(options.name, prepared, host, options.timeout), finishRestore: () => store.finishRestore() };
 }

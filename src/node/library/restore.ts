@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { asGiven } from '../../core/assert.ts';
 import { UnreadableError } from '../server/application.ts';
 import { ChunkError } from '../server/chunks/chunks.ts';
-import { foreignFiles } from '../server/disk/foreign-files.ts';
+import { checkRestorable } from '../server/disk/data-folder.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import { OptionError } from '../server/options.ts';
 import { type Salvaged, salvage } from '../server/salvage.ts';
@@ -27,7 +27,7 @@ async function readSource<S, C>(path: string, { app, withInitial }: Prepared<S, 
 
 /**
  * Starts the only member of a new cluster, with the state of an old cluster. Add the other members with `addMember`, and use `replicate` with the
- * same options for later starts.
+ * same options for later starts. If it fails or is killed, call it again: `replicate` refuses the unfinished folder.
  * @param source a file from `exportSnapshot`, or the data folder of a stopped member. Every command in that member's log is applied.
  * @throws OptionError unless `members` lists only this member, and `cluster` is a new name
  * @throws StoreError if `data` is not empty, or if the source is missing, damaged or in use
@@ -40,20 +40,20 @@ export async function restore<S, C, R = unknown, F extends Apply<S, C> = Apply<S
   const { name, members, data, signal } = options;
   if (Object.keys(members).join() !== name)
     throw new OptionError(`members must list only ${name}: add the others with addMember afterwards`);
-  if (existsSync(data) && foreignFiles(data).length > 0)
-    throw new StoreError(`${data} is not empty: restore into a new folder, or start a restored member with replicate`);
+  checkRestorable(data);
   const prepared = prepare(asGiven<Machine<S, C>>(options), warnerOf(given));
   const { cluster, value } = await readSource(source, prepared);
   if (value.isLocal) throw new StoreError(`${source} contains no command: restore from another member`);
   if (options.cluster === undefined || options.cluster === cluster)
     throw new OptionError(`set cluster to a new name, not ${JSON.stringify(cluster)}, so that the old members cannot connect`);
   const app = { ...prepared.app, machine: { ...prepared.app.machine, init: value } };
-  const member = await startMember<S, C, ResultOf<F>>(options, given, { ...prepared, app });
+  const { member, finishRestore } = await startMember<S, C, ResultOf<F>>(options, given, { ...prepared, app }, true);
   // Until the member is returned, a failure must reject this call instead of ending the process.
   const removeListener = member.on('error', () => {});
   try {
     // The state is in no log, so only a snapshot carries it to the disk and to new members.
     await member.snapshot({ timeout: Number.POSITIVE_INFINITY, signal });
+    finishRestore();
   } catch (error) {
     await member.stop();
     throw error;

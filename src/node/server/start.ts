@@ -233,6 +233,7 @@ export interface Started<V, O, R> extends RunningServer<O, R> {
   readonly server: Embedded<V, O, R>;
   readonly directory: Directory;
   readonly monitor: Monitor;
+  readonly store: Pick<DataFolder, 'finishRestore'>;
   /** The latest error of the connection with a server, if it is recent. */
   problemWith(name: string): string | undefined;
   /** See `Clients`. */
@@ -262,6 +263,7 @@ export async function startEmbedded<V, O, R>(
   options: ServerOptions,
   app: Application<V, O, R>,
   firstMembers?: readonly string[],
+  isRestoring = false,
 ): Promise<Started<V, O, R>> {
   checkOptions(options);
   // A member of the library may prefer a source that joins later.
@@ -276,7 +278,7 @@ export async function startEmbedded<V, O, R>(
     const first = firstMembers && { members: firstMembers.toSorted().join(',') };
     const store = await openDataFolder(
       options.data,
-      { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined },
+      { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined, isRestoring },
       (reason, event) => emit({ level: 'warn', event, reason }),
     );
     let running: Embedded<V, O, R> | undefined;
@@ -353,7 +355,7 @@ export async function startEmbedded<V, O, R>(
         });
       return stopping;
     };
-    return { server, directory, monitor, problemWith: (name) => problems.recent(name), failed, stop };
+    return { server, directory, monitor, store, problemWith: (name) => problems.recent(name), failed, stop };
   } catch (error) {
     await closing.run();
     throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${options.data}: ${error.message}`) : error;

@@ -1,11 +1,11 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../../core/index.ts';
 import { ChunkFolder } from './chunk-folder.ts';
 import { syncFolder } from './files.ts';
 import { lockFolder } from './folder-lock.ts';
 import { foreignFiles } from './foreign-files.ts';
-import { FILE, FORMAT, type Identity, type Listed, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
+import { FILE, FORMAT, type Identity, type Listed, newIdentity, RESTORING, readIdentity, StoreError, writeIdentity } from './identity.ts';
 import { LogDisk } from './log-disk.ts';
 
 /** A server's data folder, with its identity and its records. Only one process can open it at a time. */
@@ -21,6 +21,8 @@ interface Owner {
   readonly defaults: Agreed;
   /** Set if the options give all settings at each start. They can then be corrected until the server has joined. */
   readonly isComplete?: boolean;
+  /** Set if the server's state comes from a backup. Only another restore can open the folder until `finishRestore` is called. */
+  readonly isRestoring?: boolean;
 }
 
 export class DataFolder {
@@ -29,9 +31,11 @@ export class DataFolder {
   private readonly folder: string;
   private readonly unlock: () => Promise<void>;
   private known: Identity;
+  /** The name of the identity's file. */
+  private file: string;
 
-  constructor(folder: string, identity: Identity, disk: LogDisk, unlock: () => Promise<void>) {
-    [this.folder, this.known, this.disk, this.unlock] = [folder, identity, disk, unlock];
+  constructor(folder: string, identity: Identity, disk: LogDisk, unlock: () => Promise<void>, file: string = FILE) {
+    [this.folder, this.known, this.disk, this.unlock, this.file] = [folder, identity, disk, unlock, file];
     // Earlier releases would take a manifest of chunks for an empty snapshot.
     this.chunks = new ChunkFolder(folder, () => this.raiseFormat());
   }
@@ -45,6 +49,19 @@ export class DataFolder {
     this.change((known) => {
       known.joined = true;
     });
+  }
+
+  /** Makes the folder usable for later starts. Call it when the restored state is durable. */
+  finishRestore(): void {
+    const [unfinished, finished] = [join(this.folder, RESTORING), join(this.folder, FILE)];
+    renameSync(unfinished, finished);
+    try {
+      syncFolder(this.folder);
+    } catch (error) {
+      renameSync(finished, unfinished);
+      throw error;
+    }
+    this.file = FILE;
   }
 
   /** Raises the folder's format, so that earlier releases refuse to open it. */
@@ -82,15 +99,43 @@ export class DataFolder {
 
   private change(recipe: (known: Draft<Identity>) => void): void {
     const identity = produce(this.known, recipe);
-    if (identity !== this.known) writeIdentity(this.folder, identity);
+    if (identity !== this.known) writeIdentity(this.folder, identity, this.file);
     this.known = identity;
   }
+}
+
+/** Lists the files of an unfinished restore. @throws StoreError unless the folder is missing, is empty or contains such a restore */
+export function checkRestorable(folder: string): readonly string[] {
+  const files = existsSync(folder) ? foreignFiles(folder) : [];
+  if (files.includes(FILE) || (files.length > 0 && !files.includes(RESTORING)))
+    throw new StoreError(`${folder} is not empty: restore into a new folder, or start a restored member with replicate`);
+  return files.filter((file) => /^(mark|(log|base)-\d+|chunk-[0-9a-f-]+)(\.new)?$/.test(file));
+}
+
+/** Discards any earlier attempt, which no client has used. */
+function beginRestore(folder: string, { name, asked, defaults }: Owner): Identity {
+  for (const file of checkRestorable(folder)) rmSync(join(folder, file));
+  return newIdentity(folder, name, { ...defaults, ...asked }, RESTORING);
+}
+
+/** @throws StoreError unless a server can begin in this folder, which has no identity */
+function checkUnused(folder: string): void {
+  // A server that was killed during its first start may have left an unfinished identity file.
+  const files = foreignFiles(folder).filter((file) => file !== `${FILE}.new`);
+  if (files.includes(RESTORING)) throw new StoreError(`the restore into ${folder} has not finished: call restore again`);
+  if (files.length > 0)
+    throw new StoreError(
+      `${folder} has files but no ${FILE} (it contains ${JSON.stringify(files[0])}): it is not the folder of a server, or has lost the file that names its owner`,
+    );
 }
 
 /** Reads the folder's identity, or creates one. @throws StoreError if the folder belongs to another server or cluster */
 function recognize(folder: string, { name, asked, defaults, isComplete }: Owner): Identity {
   const found = readIdentity(folder);
-  if (found === undefined) return newIdentity(folder, name, { ...defaults, ...asked });
+  if (found === undefined) {
+    checkUnused(folder);
+    return newIdentity(folder, name, { ...defaults, ...asked });
+  }
   if (found.name !== name) throw new StoreError(`${folder} belongs to ${found.name}, not to ${name}`);
   if (isComplete === true && !found.joined) {
     const corrected = { ...found, agreed: { ...defaults, ...asked } };
@@ -104,8 +149,10 @@ function recognize(folder: string, { name, asked, defaults, isComplete }: Owner)
 }
 
 /** Creates a folder and its missing parents, and syncs each parent so that the folders survive a crash. */
-function makeFolder(folder: string): void {
+function makeFolder(folder: string, isRestoring: boolean): void {
   const first = mkdirSync(folder, { recursive: true });
+  // Locking takes time and can fail, and an empty folder would start as an empty cluster.
+  if (isRestoring && (first !== undefined || foreignFiles(folder).length === 0)) appendFileSync(join(folder, RESTORING), '');
   if (first === undefined) return;
   for (let made = resolve(folder); made.length >= resolve(first).length; made = dirname(made)) syncFolder(dirname(made));
 }
@@ -115,19 +162,14 @@ function makeFolder(folder: string): void {
  * @throws StoreError if it belongs to another server or cluster, cannot be read, or is in use
  */
 export async function openDataFolder(folder: string, owner: Owner, warn?: (reason: string, event: string) => void): Promise<DataFolder> {
-  makeFolder(folder);
+  const { isRestoring = false } = owner;
+  makeFolder(folder, isRestoring);
   const unlock = await lockFolder(folder, (reason) => warn?.(reason, 'weak-lock'));
   try {
-    // A server that was killed during its first start may have left an unfinished identity file.
-    const [foreign] = existsSync(join(folder, FILE)) ? [] : foreignFiles(folder).filter((file) => file !== `${FILE}.new`);
-    if (foreign !== undefined)
-      throw new StoreError(
-        `${folder} has files but no ${FILE} (it contains ${JSON.stringify(foreign)}): it is not the folder of a server, or has lost the file that names its owner`,
-      );
-    const identity = recognize(folder, owner);
+    const identity = isRestoring ? beginRestore(folder, owner) : recognize(folder, owner);
     const disk = new LogDisk(folder, identity.store, undefined, (reason) => warn?.(reason, 'disk-repaired'));
     if (!identity.joined) await disk.begin();
-    return new DataFolder(folder, identity, disk, unlock);
+    return new DataFolder(folder, identity, disk, unlock, isRestoring ? RESTORING : FILE);
   } catch (error) {
     await unlock();
     throw error;

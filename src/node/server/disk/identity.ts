@@ -14,6 +14,8 @@ import { syncFolder } from './files.ts';
  */
 export const FORMAT = 2;
 export const FILE = 'server.json';
+/** The file's name until a restore has stored its state. No release starts a server in a folder that has files but lacks `FILE`. */
+export const RESTORING = 'unfinished-restore.json';
 
 /** The facts that a server stores about itself and the others, for any protocol. */
 export interface Identity {
@@ -121,15 +123,15 @@ export function readIdentity(folder: string): Identity | undefined {
 }
 
 /** @throws Error if the write fails */
-export function writeIdentity(folder: string, { clusterId, replaced = {}, ...identity }: Identity): void {
+export function writeIdentity(folder: string, { clusterId, replaced = {}, ...identity }: Identity, file: string = FILE): void {
   const obsolete = Object.fromEntries(Object.entries(replaced).map(([name, address]) => [REPLACED + name, address]));
   const said = JSON.stringify({ ...identity, peers: { ...identity.peers, [CLUSTER_ID]: clusterId, ...obsolete } }, undefined, 2);
-  writeDurably(folder, FILE, `${said}\n${sealOf(said)}\n`);
+  writeDurably(folder, file, `${said}\n${sealOf(said)}\n`);
 }
 
 /** Creates and stores the identity of a new folder. */
-export function newIdentity(folder: string, server: string, agreed: Readonly<Record<string, string>>): Identity {
+export function newIdentity(folder: string, server: string, agreed: Readonly<Record<string, string>>, file: string = FILE): Identity {
   const identity = { format: 1, name: server, store: randomUUID(), joined: false, agreed, peers: {} };
-  writeIdentity(folder, identity);
+  writeIdentity(folder, identity, file);
   return identity;
 }
