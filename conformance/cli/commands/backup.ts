@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { replaceBackup } from '../../../src/node/server/disk/backup-file.ts';
 import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/store/backup/backup.ts';
 import { usageError } from '../../checker/index.ts';
 import { commandLine, contents, nodeAt, Writer, withNode, writeThrough } from '../../clusters/index.ts';
@@ -52,12 +53,15 @@ export async function backup(host: Host, url: URL, flags: BackupFlags): Promise<
   checkOutput(io.cwd, output);
   const size = { bytes: 0 };
   const line = keyLine(io, () => [bytes(size.bytes)]);
-  const head = await withNode(url, io.interrupted, async (client) => {
-    const response = await client.ask('GET', '/backup');
-    return writeThrough(resolve(io.cwd, output), counting(response, size), (source) =>
-      readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
-    );
-  }).finally(() => line.end());
+  const head = await withNode(url, io.interrupted, (client) =>
+    replaceBackup(resolve(io.cwd, output), async (draft) => {
+      size.bytes = 0;
+      const response = await client.ask('GET', '/backup');
+      return writeThrough(draft, output.endsWith('.gz'), counting(response, size), (source) =>
+        readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
+      );
+    }),
+  ).finally(() => line.end());
   const seconds = line.seconds();
   if (json)
     io.out(`${JSON.stringify({ verdict: 'ok', file: output, ...head, bytes: size.bytes, seconds, command: commandLine(host.argv) })}\n`);

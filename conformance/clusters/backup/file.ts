@@ -1,8 +1,7 @@
 /** Reads and writes backup files, compressed or not. Reading also accepts a file that was saved again with another encoding or other line ends. */
 
 import { once } from 'node:events';
-import { createWriteStream, renameSync, rmSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { createWriteStream, statSync } from 'node:fs';
 import { PassThrough, pipeline, Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGunzip, createGzip } from 'node:zlib';
@@ -71,15 +70,15 @@ function isZipped(path: string): boolean {
 /** The fastest level of gzip takes a fifth of the time, and its files are only a few percent larger. */
 const LEVEL = 1;
 
-/** Writes a stream to a file, and passes it on to `use`. The file gets its name only after `use` succeeds, and is removed otherwise. */
+/** Writes a stream to a draft of `replaceBackup`, and passes it on to `use`. */
 export async function writeThrough<T>(
-  path: string,
+  draft: string,
+  compresses: boolean,
   source: AsyncIterable<Buffer>,
   use: (bytes: AsyncIterable<Buffer>) => Promise<T>,
 ): Promise<T> {
-  const draft = join(dirname(path), `.${basename(path)}.${process.pid}.tmp`);
-  const input = path.endsWith('.gz') ? createGzip({ level: LEVEL }) : new PassThrough();
-  const written = promisify(pipeline)(input, createWriteStream(draft, { flush: true }));
+  const input = compresses ? createGzip({ level: LEVEL }) : new PassThrough();
+  const written = promisify(pipeline)(input, createWriteStream(draft, { flags: 'r+', flush: true }));
   // This prevents an unhandled rejection. A later `await` still receives the error.
   written.catch(() => {});
   async function* pieces(): AsyncGenerator<Buffer> {
@@ -92,12 +91,10 @@ export async function writeThrough<T>(
     const result = await use(pieces());
     input.end();
     await written;
-    renameSync(draft, path);
     return result;
   } catch (error) {
     input.destroy();
     await written.catch(() => {});
-    rmSync(draft, { force: true });
     throw error;
   }
 }

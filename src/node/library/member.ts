@@ -4,6 +4,7 @@ import type { Role, View } from '../../replica/contract/runnable.ts';
 import { whyNoName } from '../../replica/names.ts';
 import type { Embedded } from '../server/create-server.ts';
 import { type Directory, isAddress } from '../server/directory.ts';
+import { replaceBackup } from '../server/disk/backup-file.ts';
 import type { Goal } from '../server/membership.ts';
 import { OptionError } from '../server/options.ts';
 import type { Cancel } from '../server/world/world.ts';
@@ -112,6 +113,8 @@ export interface Host<S> extends Scheduler {
   readonly cluster?: string;
   /** A test cluster has no addresses and no connections. */
   readonly directory?: Pick<Directory, 'addressOf' | 'introduce'>;
+  /** Takes the place of an export's file, in a simulation. It must take the first piece at once, which fixes the state. */
+  readonly keepExport?: (path: string, pieces: Iterable<unknown>) => Promise<void>;
   problemWith?(name: string): string | undefined;
   after(milliseconds: number, f: () => void): Cancel;
   /** Registers a pending call. Returns a function to call when that call has settled. */
@@ -163,6 +166,8 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private readonly events = new EventEmitter();
   /** For each pending call, a function that fails it. */
   private readonly open: Set<(error: (mayHaveApplied: boolean) => Error) => void> = new Set();
+  /** The number of exports under way. */
+  private exports = 0;
   /** Reads that arrive during a confirmation round wait here, and are confirmed together in the next round. */
   private readers: Set<(box: Box<S>) => void> = new Set();
   private reading: Set<(box: Box<S>) => void> | undefined;
@@ -276,7 +281,14 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
 
   async exportSnapshot(path: string, options: CallOptions = {}): Promise<void> {
     if (typeof path !== 'string' || path === '') throw new OptionError('exportSnapshot takes the path of a file');
-    return this.look(options, (box) => writeSnapshotFile(path, this.host.cluster ?? '', saved(box, this.lineage)));
+    const { cluster = '', keepExport } = this.host;
+    if (keepExport !== undefined) return this.look(options, (box) => keepExport(path, saved(box, this.lineage)));
+    this.exports += 1;
+    try {
+      await replaceBackup(path, (draft) => this.look(options, (box) => writeSnapshotFile(draft, cluster, saved(box, this.lineage))));
+    } finally {
+      this.exports -= 1;
+    }
   }
 
   /** A linearizable read. `use` runs before any further command changes the state. */
@@ -338,7 +350,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.ended ??= { message };
     this.stopping ??= this.host.stop(
       () => this.halt(this.host.server.control.disk.explain(message)),
-      () => this.open.size === 0 && this.host.server.digests?.finish() !== false,
+      () => this.open.size === 0 && this.exports === 0 && this.host.server.digests?.finish() !== false,
     );
     return this.stopping;
   }

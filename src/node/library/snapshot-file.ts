@@ -1,11 +1,10 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
 import type { Loader } from '../server/application.ts';
-import { makeFile } from '../server/disk/files.ts';
+import { fillFile } from '../server/disk/files.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import type { Salvaged } from '../server/salvage.ts';
 
@@ -14,8 +13,8 @@ import type { Salvaged } from '../server/salvage.ts';
 const FORMAT = 'lockstep-snapshot';
 const VERSION = 1;
 
-/** Replaces the file atomically. The first piece is taken before this function returns, which fixes the state that is saved. */
-export async function writeSnapshotFile(path: string, cluster: string, pieces: Iterable<unknown>): Promise<void> {
+/** Fills a draft of `replaceBackup`. The first piece is taken before this function returns, which fixes the state that is saved. */
+export async function writeSnapshotFile(draft: string, cluster: string, pieces: Iterable<unknown>): Promise<void> {
   const source = pieces[Symbol.iterator]();
   const first = source.next();
   const hash = createHash('sha256');
@@ -29,7 +28,7 @@ export async function writeSnapshotFile(path: string, cluster: string, pieces: I
     for (let piece = first; piece.done !== true; piece = source.next()) yield line(piece.value);
     yield line({ sha256: hash.copy().digest('hex') });
   }
-  await makeFile(dirname(path), basename(path), lines());
+  await fillFile(draft, 'r+', lines());
 }
 
 function clusterIn(head: unknown, path: string): string {

@@ -1,13 +1,18 @@
 import { closeSync, constants, fdatasync, fsync, fsyncSync, open, openSync, write, writeFile, writeSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { read } from '../../../core/index.ts';
 
 /** Durable file writes. */
 
 /** Large writes are synced in portions of this many bytes, because client writes queue behind all unsynced data on the same disk. */
 const PORTION = 2 ** 20;
+
+export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  return codes.some((code) => code === read.peek(error, 'code'));
+}
 
 /** A new file survives a crash only if its folder was synced. */
 export function syncFolder(folder: string): void {
@@ -43,15 +48,18 @@ export function writeDurably(fd: number, bytes: Buffer, at: number, done: (error
   });
 }
 
-/** Creates a file atomically and durably, padded with zeros up to `size`. The padding allocates the blocks, so later writes need no update of file system metadata. */
-export async function makeFile(
-  folder: string,
-  name: string,
-  portions: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  size = 0,
-): Promise<void> {
+type Portions = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
+/** Creates a file atomically and durably, in a folder that this process has locked. */
+export async function makeFile(folder: string, name: string, portions: Portions, size = 0): Promise<void> {
   const temporary = join(folder, `${name}.new`);
-  const fd = await promisify(open)(temporary, 'w');
+  await fillFile(temporary, 'w', portions, size);
+  await renameDurably(temporary, join(folder, name));
+}
+
+/** Writes a file durably, padded with zeros up to `size`. The padding allocates the blocks, so later writes need no update of file system metadata. */
+export async function fillFile(path: string, flags: 'w' | 'r+', portions: Portions, size = 0): Promise<void> {
+  const fd = await promisify(open)(path, flags);
   try {
     let [length, synced] = [0, 0];
     const add = async (bytes: Uint8Array): Promise<void> => {
@@ -72,8 +80,11 @@ export async function makeFile(
     // Closing, and opening the folder, are synchronous, because each asynchronous call waits for a round of a busy server's event loop.
     closeSync(fd);
   }
-  await rename(temporary, join(folder, name));
-  const names = openSync(folder, 'r');
+}
+
+export async function renameDurably(from: string, to: string): Promise<void> {
+  await rename(from, to);
+  const names = openSync(dirname(to), 'r');
   try {
     await promisify(fsync)(names);
   } finally {

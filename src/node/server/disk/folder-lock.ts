@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { read } from '../../../core/index.ts';
 import { messageOf } from '../world/errors.ts';
+import { hasCode } from './files.ts';
 import { StoreError } from './identity.ts';
 
 /**
@@ -31,7 +32,6 @@ export function isLockFile(name: string): boolean {
   return /^lock(-[0-9a-f]{16})?$/.test(name);
 }
 
-const hasCode = (error: unknown, ...codes: readonly string[]): boolean => codes.some((code) => code === read.peek(error, 'code'));
 const inUse = (folder: string): StoreError => new StoreError(`${folder} is in use by another server`);
 
 /** Returns `undefined` if another process has deleted the file, or does not let this one see it. */
