@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { asGiven } from '../../core/assert.ts';
 import type { Role, View } from '../../replica/contract/runnable.ts';
 import { whyNoName } from '../../replica/names.ts';
-import type { Embedded } from '../server/create-server.ts';
+import { type Embedded, leaderless } from '../server/create-server.ts';
 import { type Directory, isAddress } from '../server/directory.ts';
 import { replaceBackup } from '../server/disk/backup-file.ts';
 import type { Goal } from '../server/membership.ts';
@@ -42,7 +42,7 @@ export interface MemberLag {
 
 /** The cluster, as one member knows it. It may be out of date. */
 export interface MemberStatus {
-  /** `learner` also covers a server that is not a member. */
+  /** `learner` also covers a server that is not a member. A voter that has failed or stopped is a `follower` without a leader. */
   readonly role: Role;
   readonly leader: string | undefined;
   /** In pull-based Raft, the member from which this one pulls entries. */
@@ -173,6 +173,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private reading: Set<(box: Box<S>) => void> | undefined;
   private seen: { readonly view: View; readonly box: Box<S> } | undefined;
   private ended: { readonly message: string; readonly cause?: Error } | undefined;
+  private isHalted = false;
   private stopping: Promise<void> | undefined;
 
   constructor(name: string, { codec, lineage, withInitial }: Prepared<S, C>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
@@ -355,9 +356,11 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return this.stopping;
   }
 
-  /** Fails all pending and future calls. */
+  /** Fails all pending and future calls, and gives up the member's role. */
   halt(message: string, cause?: Error): void {
     this.ended ??= { message, ...(cause && { cause }) };
+    this.isHalted = true;
+    if (this.seen !== undefined) this.see(this.seen.view, this.seen.box);
     for (const fail of this.open) fail((mayHaveApplied) => new StoppedError(message, mayHaveApplied, cause));
   }
 
@@ -453,13 +456,14 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     });
   }
 
-  private see(view: View, box: Box<S>): void {
+  private see(latest: View, box: Box<S>): void {
+    const view = this.isHalted ? leaderless(latest) : latest;
     const before = this.seen;
     this.seen = { view, box };
     if (before === undefined) return;
     if (view.role !== before.view.role || view.leader !== before.view.leader) this.emit('role', this.status);
     if (box !== before.box && this.events.listenerCount('state') > 0) this.emit('state', this.state);
-    this.followVersion(box);
+    if (!this.isHalted) this.followVersion(box);
   }
 
   /** Sends the commands that waited for the cluster's version. An empty batch makes an idle cluster migrate. */

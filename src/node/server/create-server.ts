@@ -281,8 +281,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     this.observer(this.shown(group.loop.status()), group.current().value);
   }
 
-  private shown<T extends View>(view: T): T {
-    return this.isOutdated ? { ...view, role: view.role === 'learner' ? 'learner' : 'follower', leader: undefined } : view;
+  private shown<T extends View>(view: T): T | Omit<T, 'syncSource'> {
+    return this.isOutdated || this.state === 'stopped' ? leaderless(view) : view;
   }
 
   private blamingDisk<T>(done: (result: Result<T>) => void): (result: Result<T>) => void {
@@ -508,6 +508,11 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     for (const g of this.groups) g.stalled(cause);
     if (this.state === 'stopping') this.stopped();
   }
+}
+
+/** The view to show for a server that takes no turns, and so neither leads nor follows anybody. */
+export function leaderless<T extends View>({ syncSource: _, ...view }: T): Omit<T, 'syncSource'> {
+  return { ...view, role: view.role === 'learner' ? 'learner' : 'follower', leader: undefined };
 }
 
 /** The default bound on clock drift, in percent. Real clocks drift by about 0.01 percent. */
