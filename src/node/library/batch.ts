@@ -9,14 +9,19 @@ export type Batch = readonly [header: Initial | Header, ...commands: readonly un
  */
 type Initial = string | null;
 
-interface Header {
-  /** The state is migrated to this version before the commands. Releases without versions cannot decode a batch for version 2, so they stop at it. */
+export interface Header {
+  /**
+   * The version whose codecs encode the commands and their results. The state is migrated to it before the commands. Releases without versions cannot
+   * decode a batch for version 2, so they stop at it.
+   */
   readonly version: number;
   readonly initial: Initial;
+  /** The `Box.floor` of the state, if this batch migrates it. Commit bb10dfab sets none, so its logs replay as they first ran. */
+  readonly floor?: number | undefined;
 }
 
-export function batchOf({ version, initial }: Header, commands: readonly unknown[]): Batch {
-  return [version === 1 ? initial : { version, initial }, ...commands];
+export function batchOf({ version, initial, floor }: Header, commands: readonly unknown[]): Batch {
+  return [version === 1 ? initial : { version, initial, ...(floor !== undefined && { floor }) }, ...commands];
 }
 
 export function headerOf([header]: Batch): Header {
@@ -31,7 +36,8 @@ function isInitial(x: unknown): x is Initial {
 export function readBatch(x: unknown): Batch | undefined {
   if (!Array.isArray(x)) return undefined;
   const [header, ...commands] = x;
-  const isValid = isInitial(header) || (read.index(read.peek(header, 'version')) !== undefined && isInitial(read.peek(header, 'initial')));
+  const versions = [read.peek(header, 'version'), read.peek(header, 'floor') ?? 1];
+  const isValid = isInitial(header) || (versions.every((n) => read.index(n) !== undefined) && isInitial(read.peek(header, 'initial')));
   return isValid ? [header, ...commands] : undefined;
 }
 

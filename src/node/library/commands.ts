@@ -1,22 +1,20 @@
 import type { Withdraw } from '../server/gateway.ts';
 import type { Result } from '../server/server.ts';
 import type { Outcome } from './machine.ts';
+import type { Encoding, Sender } from './sender.ts';
 
 /** Sends a member's commands to the leader. Only one batch is in flight at a time, so commands are applied in the order of the calls. */
 
 /** A command that waits for its answer. */
 export interface Queued {
-  readonly data: unknown;
-  readonly length: number;
-  readonly done: (result: Result<Outcome>) => void;
+  readonly encodingFor: (version: number) => Encoding;
+  /** @param version the version whose codec has encoded the result */
+  readonly done: (result: Result<Outcome>, version: number) => void;
 }
 
 /** The limits of one batch, in commands and in characters. */
 const MAX_COMMANDS = 1000;
 const MAX_LENGTH = 2 ** 20;
-
-/** Returns `undefined` if it cannot send yet. Call `resume` when that may have changed. */
-type Send = (commands: readonly unknown[], done: (result: Result<readonly Outcome[]>) => void) => Withdraw | undefined;
 
 /** Decides when the next batch is sent. */
 export interface Scheduler {
@@ -27,21 +25,21 @@ export interface Scheduler {
 }
 
 interface Flight {
-  readonly commands: ReadonlySet<Queued>;
+  readonly commands: ReadonlyMap<Queued, unknown>;
   /** `undefined` once the batch has been sent. */
   withdraw: Withdraw | undefined;
 }
 
-export class CommandQueue {
-  private readonly send: Send;
+export class CommandQueue<S, C> {
+  private readonly sender: Sender<S, C>;
   private readonly scheduler: Scheduler;
   /** All unanswered commands, in call order. */
   private readonly waiting: Set<Queued> = new Set();
   private flight: Flight | undefined;
   private isScheduled = false;
 
-  constructor(send: Send, scheduler: Scheduler) {
-    [this.send, this.scheduler] = [send, scheduler];
+  constructor(sender: Sender<S, C>, scheduler: Scheduler) {
+    [this.sender, this.scheduler] = [sender, scheduler];
   }
 
   get isEmpty(): boolean {
@@ -53,6 +51,7 @@ export class CommandQueue {
     this.schedule();
   }
 
+  /** Call it when the sender may have learned the cluster's version. */
   resume(): void {
     if (!this.isEmpty) this.schedule();
   }
@@ -77,33 +76,46 @@ export class CommandQueue {
     this.isScheduled = true;
     this.scheduler[when](() => {
       this.isScheduled = false;
-      if (this.waiting.size > 0) this.sendBatch();
+      const version = this.isEmpty ? undefined : this.sender.open();
+      if (version !== undefined) this.sendBatch(version);
     });
   }
 
-  private sendBatch(): void {
-    const commands: Queued[] = [];
+  /** Returns the next batch's commands with their data, and refuses the commands that this version cannot encode. */
+  private nextBatch(version: number): ReadonlyMap<Queued, unknown> {
+    const batch = new Map<Queued, unknown>();
     let length = 0;
     for (const command of this.waiting) {
-      if (commands.length >= MAX_COMMANDS || length >= MAX_LENGTH) break;
-      commands.push(command);
-      length += command.length;
+      if (batch.size >= MAX_COMMANDS || length >= MAX_LENGTH) break;
+      const encoding = command.encodingFor(version);
+      if (encoding.fault === undefined) {
+        batch.set(command, encoding.data);
+        length += encoding.length;
+      } else {
+        this.waiting.delete(command);
+        command.done({ type: 'done', response: { invalid: encoding.fault } }, version);
+      }
     }
-    const flight: Flight = { commands: new Set(commands), withdraw: undefined };
+    return batch;
+  }
+
+  private sendBatch(version: number): void {
+    const batch = this.nextBatch(version);
+    if (batch.size === 0) return;
+    const commands = [...batch.keys()];
+    const flight: Flight = { commands: batch, withdraw: undefined };
     this.flight = flight;
-    const batch = commands.map(({ data }) => data);
-    flight.withdraw = this.send(batch, (result) => {
+    flight.withdraw = this.sender.send(version, [...batch.values()], (result) => {
       if (this.flight !== flight) return;
       this.flight = undefined;
-      // A batch with long results ends early. Its other commands go on waiting.
+      // A batch ends early if its results are long, or a migration has overtaken it. Its other commands go on waiting.
       const results = result.type === 'done' ? result.response.map((response) => ({ ...result, response })) : commands.map(() => result);
       for (const [n, answer] of results.entries()) {
         const command = commands[n];
-        if (command !== undefined && this.waiting.delete(command)) command.done(answer);
+        if (command !== undefined && this.waiting.delete(command)) command.done(answer, version);
       }
       // With a later schedule, the leader's own next commands would just miss the entry that it appends for the other members.
       this.schedule('afterCallers');
     });
-    if (flight.withdraw === undefined) this.flight = undefined;
   }
 }

@@ -5,13 +5,15 @@ import { OptionError } from '../server/options.ts';
 import { messageOf } from '../server/world/errors.ts';
 import type { Box, Codec, Machine } from './machine.ts';
 
+const CODECS = ['state', 'command', 'result'] as const;
+
 /** @throws OptionError */
 function checkMachine<S, C>({ apply, codec = {} }: Machine<S, C>): void {
   if (typeof apply !== 'function') throw new OptionError('apply must be a function');
   if (apply.constructor.name === 'AsyncFunction') throw new OptionError('apply must not be async: it gives the next state at once');
   for (const [name, part] of Object.entries<Codec<unknown> | undefined>(codec)) {
     const isWhole = part === undefined || (typeof part.encode === 'function' && typeof part.decode === 'function');
-    if (!['state', 'command', 'result'].includes(name) || !isWhole)
+    if (!CODECS.some((known) => known === name) || !isWhole)
       throw new OptionError(`codec.${name} is wrong: codec takes state, command and result, each as { encode, decode }`);
   }
 }
@@ -28,12 +30,18 @@ function checkVersion<S, C>({ version = 1, previous, migrate }: Machine<S, C>): 
     throw new OptionError('migrate must be a function that returns the new state at once');
 }
 
+function sharesCodecs<S, C>({ codec }: Machine<S, C>, previous: Machine<S, C> | undefined): boolean {
+  return previous !== undefined && CODECS.every((name) => codec?.[name] === previous.codec?.[name]);
+}
+
 /** A state machine and its earlier versions. `S` stands for the state of any version. */
 export class Lineage<S, C> {
   readonly latest: number;
   readonly oldest: number;
   /** The latest version comes first. */
   readonly machines: readonly Machine<S, C>[];
+  /** The versions that may have other codecs than the version before, in ascending order. */
+  readonly breaks: readonly number[];
   private readonly previews: WeakMap<Box<S>, Box<S>> = new WeakMap();
 
   /** @throws OptionError */
@@ -50,6 +58,8 @@ export class Lineage<S, C> {
     this.machines = machines;
     this.latest = isVersioned ? (machine.version ?? 1) : 1;
     this.oldest = this.latest + 1 - machines.length;
+    const changed = machines.flatMap((one, n) => (sharesCodecs(one, machines[n + 1]) ? [] : [this.latest - n]));
+    this.breaks = changed.filter((version) => version > 1).toReversed();
   }
 
   /** @throws UnreadableError if the program lacks this version */

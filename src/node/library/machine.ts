@@ -27,7 +27,7 @@ type ResultIn<N> = N extends { readonly result: infer R } ? R : 'result' extends
 
 /** The options that govern changes to a state machine's code. */
 export interface Evolving<S> {
-  /** Raise it by one whenever `apply` gives another state or result for an old command, or the state changes its form. Default: 1. */
+  /** Raise it by one whenever `apply` gives another state or result for an old command, or the state's form or a codec changes. Default: 1. */
   readonly version?: number;
   /** The state machine of the version before. It applies all commands until every member has the new version. */
   readonly previous?: Evolving<unknown> & {
@@ -77,6 +77,8 @@ export interface Box<S> {
   readonly state: S;
   /** The version of the state machine that the state belongs to. Default: 1. */
   readonly version?: number;
+  /** Batches of versions below this one were encoded with other codecs. They have no effect, and their members encode the commands again. */
+  readonly floor?: number | undefined;
   /** No command was applied yet, so this is the member's own initial state, which the log will replace. */
   readonly isLocal?: true;
 }

@@ -8,12 +8,13 @@ import { replaceBackup } from '../server/disk/backup-file.ts';
 import type { Goal } from '../server/membership.ts';
 import { OptionError } from '../server/options.ts';
 import type { Cancel } from '../server/world/world.ts';
-import { type Batch, batchOf } from './batch.ts';
+import type { Batch } from './batch.ts';
 import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
-import { AbortError, InvalidValueError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
-import { type Box, encoded, type Outcome, resultOf, tooLong } from './machine.ts';
+import { AbortError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
+import { type Box, type Outcome, resultOf } from './machine.ts';
 import type { Prepared } from './prepare.ts';
 import { saved } from './saving.ts';
+import { Sender } from './sender.ts';
 import { writeSnapshotFile } from './snapshot-file.ts';
 
 /** The promise-based API of one cluster member, on top of the callback-based server. */
@@ -157,12 +158,10 @@ function fails(error: Error): () => never {
 export class MemberHandle<S, C, R> implements Member<S, C, R> {
   readonly name: string;
   private readonly host: Host<S>;
-  private readonly codec: Prepared<S, C>['codec'];
   private readonly timeout: number;
   private readonly lineage: Prepared<S, C>['lineage'];
-  /** The version that this member has asked the cluster to migrate to. */
-  private requested = 1;
-  private readonly commands: CommandQueue;
+  private readonly sender: Sender<S, C>;
+  private readonly commands: CommandQueue<S, C>;
   private readonly events = new EventEmitter();
   /** For each pending call, a function that fails it. */
   private readonly open: Set<(error: (mayHaveApplied: boolean) => Error) => void> = new Set();
@@ -176,19 +175,10 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private isHalted = false;
   private stopping: Promise<void> | undefined;
 
-  constructor(name: string, { codec, lineage, withInitial }: Prepared<S, C>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
-    [this.name, this.codec, this.host, this.timeout] = [name, codec, host, timeout];
-    this.lineage = lineage;
-    let isAnswered = false;
-    this.commands = new CommandQueue((commands, done) => {
-      const version = host.server.format;
-      if (version === undefined) return undefined;
-      const batch = batchOf({ version, initial: null }, commands);
-      return host.server.enqueue(this.seen?.box.isLocal === true && !isAnswered ? withInitial(batch) : batch, (result) => {
-        isAnswered ||= result.type === 'done';
-        done(result);
-      });
-    }, host);
+  constructor(name: string, prepared: Prepared<S, C>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
+    [this.name, this.lineage, this.host, this.timeout] = [name, prepared.lineage, host, timeout];
+    this.sender = new Sender(host.server, prepared);
+    this.commands = new CommandQueue(this.sender, host);
     this.events.setMaxListeners(0);
     host.server.observe((view, box) => this.see(view, box));
     host.server.onFailure((error) => this.failed(error));
@@ -235,17 +225,12 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   }
 
   async submit(command: C, options: CallOptions = {}): Promise<R> {
-    const data = encoded(command, this.codec?.command, 'command');
-    if (data.fault !== undefined) throw new InvalidValueError(data.fault);
-    const { length } = JSON.stringify(data.copy);
-    const fault = tooLong('command', length);
-    if (fault !== undefined) throw new InvalidValueError(fault);
+    const encodingFor = this.sender.encode(command);
     return this.call(options, (settle) => {
       const queued: Queued = {
-        data: data.copy,
-        length,
-        done: (result) => {
-          if (result.type === 'done') settle(() => asGiven<R>(resultOf(result.response, this.codec?.result)));
+        encodingFor,
+        done: (result, version) => {
+          if (result.type === 'done') settle(() => asGiven<R>(resultOf(result.response, this.lineage.at(version).codec?.result)));
           else if (result.type === 'unknown') settle(fails(new TimeoutError(result.message, true)));
           else settle(fails(new StoppedError(result.message, result.type === 'stopped')));
         },
@@ -463,17 +448,9 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     if (before === undefined) return;
     if (view.role !== before.view.role || view.leader !== before.view.leader) this.emit('role', this.status);
     if (box !== before.box && this.events.listenerCount('state') > 0) this.emit('state', this.state);
-    if (!this.isHalted) this.followVersion(box);
-  }
-
-  /** Sends the commands that waited for the cluster's version. An empty batch makes an idle cluster migrate. */
-  private followVersion({ isLocal, version: current = 1 }: Box<S>): void {
-    const version = this.host.server.format;
-    if (version === undefined || this.lineage.latest === 1) return;
-    this.commands.resume();
-    if (isLocal || version <= Math.max(current, this.requested)) return;
-    this.requested = version;
-    this.host.server.enqueue(batchOf({ version, initial: null }, []), () => {});
+    if (this.isHalted) return;
+    this.sender.follow(box);
+    if (this.lineage.latest > 1) this.commands.resume();
   }
 
   /** Listeners run outside the server's turn, so that one that throws does not stop the server. */

@@ -23,7 +23,6 @@ export type Warn = (event: string, reason: string) => void;
 /** A user's machine, ready to run. */
 export interface Prepared<S, C> {
   readonly app: App<S>;
-  readonly codec: Machine<S, C>['codec'];
   readonly lineage: Lineage<S, C>;
   /** Adds this member's initial state to a batch that has none. */
   readonly withInitial: (batch: Batch) => Batch;
@@ -44,11 +43,20 @@ function begun<S, C>(initial: string | null | undefined, lineage: Lineage<S, C>)
   return { ...box, version };
 }
 
+/** Begins or migrates the state, if a batch's header asks for that. */
+function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): Box<S> {
+  const { version, initial, floor = before.floor } = headerOf(batch);
+  const box = lineage.migrated(before.isLocal ? begun(initial, lineage) : before, version);
+  if (box === before) return box;
+  // See `Sender.open` for the empty batch whose initial state is newer than its header.
+  return { ...box, floor: batch.length === 1 && box.version !== version ? box.version : floor };
+}
+
 function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeInSteps'] {
   let [rechecks, hasWarned] = [MAX_RECHECKS, false];
   return function* (before, batch, time) {
-    const { version, initial } = headerOf(batch);
-    const box = lineage.migrated(before.isLocal ? begun(initial, lineage) : before, version);
+    if (headerOf(batch).version < (before.floor ?? 1)) return { value: before, response: [] };
+    const box = advanced(before, batch, lineage);
     const machine = lineage.at(box.version);
     const executed = yield* executeBatch(machine, box, batch.slice(1), time, (state, command) => {
       if (machine.codec?.state === undefined && rechecks-- > 0) checkIgnoredWrites(machine, state, command, time);
@@ -103,6 +111,7 @@ export function prepare<S, C>(machine: Machine<S, C>, warn: Warn = () => {}): Pr
     digester: digesterOf(lineage, warn),
     formats: {
       latest,
+      breaks: lineage.breaks.filter((version) => version > oldest),
       noun: 'state machine version',
       of: (batch) => headerOf(batch).version,
       ofValue: ({ isLocal, version = 1 }) => (isLocal ? 1 : version),
@@ -120,8 +129,8 @@ export function prepare<S, C>(machine: Machine<S, C>, warn: Warn = () => {}): Pr
     loader: () => loaderOf(init, lineage),
   };
   const withInitial = (batch: Batch): Batch => {
-    const { version, initial } = headerOf(batch);
-    return batchOf({ version, initial: initial ?? initials[latest - Math.max(version, oldest)] ?? null }, batch.slice(1));
+    const { version, initial, floor } = headerOf(batch);
+    return batchOf({ version, floor, initial: initial ?? initials[latest - Math.max(version, oldest)] ?? null }, batch.slice(1));
   };
-  return { app, codec: machine.codec, lineage, withInitial };
+  return { app, lineage, withInitial };
 }

@@ -4,12 +4,13 @@ import { parsed } from '../../replica/records.ts';
 import type { Loader } from '../server/application.ts';
 import { frozenCopy } from '../server/json.ts';
 import { messageOf } from '../server/world/errors.ts';
+import { withFields } from '../server/world/fields.ts';
 import { InvalidValueError } from './errors.ts';
 import type { Lineage } from './lineage.ts';
 import { type Box, type Codec, decoded, encoded } from './machine.ts';
 import { Joiner, split } from './pieces.ts';
 
-/** Saves a state as pieces, and loads it again. From version 2 of a state machine on, the first piece is `{ version }`. */
+/** Saves a state as pieces, and loads it again. From version 2 of a state machine on, the first piece is `{ version, floor? }`. */
 
 /** Precedes the tokens of an initial state that contains a `SortedMap`. Any other initial state is JSON, which earlier releases can read. */
 const TOKENS = 'tokens:';
@@ -59,11 +60,11 @@ function* savedWith<S>(state: S, codec: Codec<S>): Generator<unknown, undefined>
 }
 
 /** Saves the state as it is when the first piece is taken. */
-export function* saved<S, C>({ state, version = 1 }: Box<S>, lineage: Lineage<S, C>): Generator<unknown, undefined> {
+export function* saved<S, C>({ state, version = 1, floor }: Box<S>, lineage: Lineage<S, C>): Generator<unknown, undefined> {
   const codec = lineage.at(version).codec?.state;
   const pieces = codec === undefined ? split(state, 'state') : savedWith(state, codec);
   const first = pieces.next().value;
-  if (version > 1) yield { version };
+  if (version > 1) yield { version, ...(floor !== undefined && { floor }) };
   yield first;
   return yield* pieces;
 }
@@ -86,20 +87,22 @@ function stateLoader<S>(codec: Codec<S> | undefined): Loader<Box<S>> {
   };
 }
 
+const readHead = withFields({ version: read.index }, { floor: read.index });
+
 /** @param init the state of a snapshot without pieces */
 export function loaderOf<S, C>(init: Box<S>, lineage: Lineage<S, C>): Loader<Box<S>> {
   let loader: Loader<Box<S>> | undefined;
-  let version: number | undefined;
+  let head: ReturnType<typeof readHead>;
   return {
     add: (piece) => {
       if (loader !== undefined) return loader.add(piece);
-      version = read.index(read.peek(piece, 'version'));
-      loader = stateLoader(lineage.at(version).codec?.state);
-      return version !== undefined || loader.add(piece);
+      head = readHead(piece);
+      loader = stateLoader(lineage.at(head?.version).codec?.state);
+      return head !== undefined || loader.add(piece);
     },
     finish: () => {
       const box = loader === undefined ? init : loader.finish();
-      return box && version !== undefined ? { ...box, version } : box;
+      return box && head !== undefined ? { ...box, ...head } : box;
     },
   };
 }

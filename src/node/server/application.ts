@@ -61,6 +61,8 @@ export interface Loader<V> {
 export interface LogFormats<V, O> {
   /** The newest format that this version supports. */
   readonly latest: number;
+  /** The formats that servers of commit bb10dfab would execute differently, in ascending order. They wait until no member runs that release. */
+  readonly breaks?: readonly number[];
   /** The term for a format in error messages. Default: `log format`. */
   readonly noun?: string;
   /** The oldest format that has this operation. */

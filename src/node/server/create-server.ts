@@ -403,8 +403,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     if (envelopes.length === 0) return;
     this.counts.sent += envelopes.length;
     const { stamp } = this.rollbacks;
-    const formats = this.versions?.formats;
-    const marked = envelopes.map((envelope) => (formats === undefined ? { stamp, ...envelope } : { stamp, formats, ...envelope }));
+    const announcement = this.versions?.announcement;
+    const marked = envelopes.map((envelope) => ({ stamp, ...announcement, ...envelope }));
     this.world.send(to, marked);
   }
 

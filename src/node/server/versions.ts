@@ -76,8 +76,9 @@ export class Versions<V, O> {
     const client = envelope.kind === 'reply' ? envelope.reply.client : envelope.kind === 'refusal' ? envelope.client : undefined;
     const known = this.peers.get(from);
     if (formats !== undefined) {
-      if (known?.announces !== true || known.supports !== formats[0]) this.peers.set(from, { supports: formats[0], announces: true });
       this.enable(formats[1]);
+      const supports = read.index(envelope.supports) ?? this.beforeBreak(formats[0]);
+      if (known?.announces !== true || known.supports !== supports) this.peers.set(from, { supports, announces: true });
     } else if (client === this.client) this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
     // A server that has stopped announcing was downgraded.
     else if (known?.announces !== false) this.peers.set(from, SILENT);
@@ -85,8 +86,9 @@ export class Versions<V, O> {
   }
 
   /** The latest format that this server knows and the one that it has enabled. Every envelope carries them. */
-  get formats(): readonly [latest: number, enabled: number] {
-    return [this.p.formats.latest, this.enabled];
+  get announcement(): Pick<Envelope, 'formats' | 'supports'> {
+    const { latest } = this.p.formats;
+    return { formats: [this.beforeBreak(latest), this.enabled], ...(this.enabled < latest && { supports: latest }) };
   }
 
   /** The enabled format. It is `undefined` for a short time after a start, while the newest format may be about to be enabled. */
@@ -170,6 +172,12 @@ export class Versions<V, O> {
       throw new UnreadableError(`the cluster uses ${noun ?? 'log format'} ${format}, and ${own}`);
     }
     this.enabled = Math.max(this.enabled, format);
+  }
+
+  /** Limits a format to the newest one that may be enabled beside a server of commit bb10dfab. */
+  private beforeBreak(format: number): number {
+    const next = this.p.formats.breaks?.find((n) => n > this.enabled);
+    return next === undefined ? format : Math.min(format, next - 1);
   }
 
   private members(): readonly string[] {
