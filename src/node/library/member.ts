@@ -310,7 +310,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
       // The address spreads without a leader, because the majority may need the moved member. It travels ahead of the messages that confirm a read.
       const announce = (): void => {
         forget = this.addReader(() => ((directory?.addressOf(name) ?? address) === address ? settle(() => {}) : announce()));
-        directory?.introduce(name, address);
+        directory?.introduce(name, address, true);
       };
       forget = this.host.after(0, announce);
       const giveUp = (): boolean => {

@@ -183,8 +183,6 @@ export async function startMember<S, C, R>(
         return messageOf(error);
       }
       const known = directory.addressOf(name) ?? address;
-      if (known !== address && Object.hasOwn(options.members, name))
-        return `members lists ${name} at ${known}: use that address, or a new name, or move it with changeAddress`;
       return hasVote && known !== address ? `${name} is a member already, at ${known}: move it with changeAddress` : undefined;
     },
     stop,

@@ -22,20 +22,31 @@ interface Users {
   readonly server: { meet(name: string): void; fail(error: Error): void };
 }
 
+/** The directory of another server. */
+interface Received {
+  readonly roster: Roster;
+  readonly addresses: Readonly<Record<string, Listed>>;
+  /** The entries of its options that were edited after it stored `addresses`. */
+  readonly edits: Readonly<Record<string, string>>;
+}
+
 /** The state of a server's latest connection to this one. */
 interface Visit {
   readonly folder: string;
   /** Whether the server is known to belong to this cluster. */
   isChecked: boolean;
   /** A directory that arrived before this server had joined. */
-  early?: { readonly roster: Roster; readonly addresses: Readonly<Record<string, Listed>> };
+  early?: Received;
   refusal?: { readonly why: string; readonly until: number };
 }
 
 /** After its directory was rejected, a server's handshakes fail for this many milliseconds. That tells it the reason, and slows its attempts. */
 const REFUSAL_MS = 10_000;
 
-const readStores = read.record(read.name);
+/** How much a new address raises the version. A call outranks the edits that a minority has adopted without knowing of the call. */
+const VERSION_STEP = { call: 1000, edit: 1 } as const;
+
+const readTable = read.record(read.name);
 
 function lostFolder(name: string): string {
   return `${name} has taken part before, and has lost what it knew: start it under another name, add that as a member, and remove ${name}`;
@@ -43,6 +54,11 @@ function lostFolder(name: string): string {
 
 function otherCluster(name: string, self: string): string {
   return `the folder of ${name} belongs to another cluster than the folder of ${self}: check the data folders and the addresses of both`;
+}
+
+/** The address breaks a tie, except at version 0, where each server keeps its own route. */
+function isNewer(a: Listed, b: Listed): boolean {
+  return a.version === b.version ? a.version > 0 && a.address > b.address : a.version > b.version;
 }
 
 export function isAddress(text: string): boolean {
@@ -56,7 +72,7 @@ export function isAddress(text: string): boolean {
 export class Directory {
   readonly isOpen: boolean;
   private readonly store: DataFolder;
-  /** The addresses from the options. Only a later change of address overrides one. */
+  /** The addresses from the options. A later change of address overrides one, until it is edited. */
   private readonly given: Readonly<Record<string, string>>;
   private readonly visits: Map<string, Visit> = new Map();
   private users: Users | undefined;
@@ -71,12 +87,17 @@ export class Directory {
     // The options of a later start may no longer list a first member.
     for (const [name, address] of Object.entries(this.isOpen ? this.given : {}))
       if (name !== this.store.identity.name && this.listed(name) === undefined) this.store.list(name, { address, version: 0 });
-    for (const name of Object.keys(this.store.identity.addresses ?? {})) this.use(name, read.text(read.peek(this.given, name)));
-    for (const visit of this.visits.values()) if (visit.early !== undefined) this.take(visit, visit.early.roster, visit.early.addresses);
+    for (const [name, listed] of Object.entries(this.store.identity.addresses ?? {})) {
+      // An edit ends the override for good, because the member may move back.
+      const replaced = read.peek(this.store.identity.replaced, name);
+      if (replaced !== undefined && replaced !== this.option(name)) this.store.list(name, listed);
+      this.use(name, this.option(name));
+    }
+    for (const visit of this.visits.values()) if (visit.early !== undefined) this.take(visit, visit.early);
   }
 
   addressOf(name: string): string | undefined {
-    const given = read.text(read.peek(this.given, name));
+    const given = this.option(name);
     return given === undefined || given === read.peek(this.store.identity.replaced, name) ? this.listed(name)?.address : given;
   }
 
@@ -111,22 +132,23 @@ export class Directory {
     return this.store.identity.peers[name] === visit.folder;
   }
 
-  /** Records a member's new address, and tells the other servers. */
-  introduce(name: string, address: string): void {
-    const known = this.listed(name);
-    const isNew = known?.address !== address || this.addressOf(name) !== address;
-    if (isNew && isAddress(address)) this.list(name, { address, version: (known?.version ?? 0) + 1 });
+  /** Records a member's new address, and tells the other servers. @param isForced announces even a known address, which overrides the edits of other servers */
+  introduce(name: string, address: string, isForced = false): void {
+    const { version = 0, address: known } = this.listed(name) ?? {};
+    const isNew = isForced || version === 0 || known !== address || this.addressOf(name) !== address;
+    if (isNew && isAddress(address)) this.list(name, { address, version: version + VERSION_STEP.call });
   }
 
   /** The directory as JSON, for other servers. */
   text(): string {
     const { addresses = {}, peers, clusterId } = this.store.identity;
-    return JSON.stringify({ addresses, folders: peers, clusterId });
+    const edits = Object.fromEntries(Object.entries(this.given).filter(([name]) => this.isEdited(name)));
+    return JSON.stringify({ addresses, folders: peers, clusterId, edits });
   }
 
   /** Merges another server's directory into this one. @throws FrameError */
   merge(from: string, data: unknown): void {
-    const [addresses, folders] = [readAddresses(read.peek(data, 'addresses')), readStores(read.peek(data, 'folders'))];
+    const [addresses, folders] = [readAddresses(read.peek(data, 'addresses')), readTable(read.peek(data, 'folders'))];
     const isSound = Object.entries(addresses ?? {}).every(([name, { address }]) => whyNoName(name) === undefined && isAddress(address));
     if (addresses === undefined || folders === undefined || !isSound) throw new FrameError('what is no directory');
     const visit = this.visits.get(from);
@@ -134,14 +156,15 @@ export class Directory {
     const stored = unpackPeers(folders);
     const clusterId = read.name(read.peek(data, 'clusterId')) ?? stored.clusterId;
     const roster = { name: from, clusterId, folders: { ...stored.peers, [from]: visit.folder } };
+    const received = { roster, addresses, edits: readTable(read.peek(data, 'edits')) ?? {} };
     // A first start that fails must not tie the folder to the cluster of a visitor.
-    if (this.users === undefined) visit.early = { roster, addresses };
-    else this.take(visit, roster, addresses);
+    if (this.users === undefined) visit.early = received;
+    else this.take(visit, received);
     this.admits(from);
   }
 
-  private take(visit: Visit, theirs: Roster, addresses: Readonly<Record<string, Listed>>): void {
-    const own = this.roster();
+  private take(visit: Visit, received: Received): void {
+    const [own, theirs] = [this.roster(), received.roster];
     const isLost = hasLostFolder(own, theirs);
     const firstMembers = this.store.identity.agreed.members?.split(',') ?? [];
     const isForeign = !isLost && !isSameCluster(own, theirs, firstMembers);
@@ -156,10 +179,31 @@ export class Directory {
     // A server that was never added may still start again with a new folder.
     const isListed = this.addressOf(theirs.name) !== undefined;
     this.learn(Object.fromEntries(Object.entries(theirs.folders).filter(([name]) => isListed || name !== theirs.name)), theirs.clusterId);
-    for (const [name, listed] of Object.entries(this.isOpen ? addresses : {})) {
-      const { version, address } = this.listed(name) ?? { version: 0, address: '' };
-      if (listed.version > version || (listed.version === version && listed.address > address)) this.list(name, listed);
+    if (this.isOpen) this.takeAddresses(received);
+  }
+
+  private takeAddresses({ roster, addresses, edits }: Received): void {
+    for (const [name, theirs] of Object.entries(addresses)) {
+      const [own, option] = [this.listed(name), this.option(name)];
+      if (own !== undefined && isNewer(own, theirs)) continue;
+      // An edit replaces the cluster's address only if two servers agree, because one server's edit may be a private route or a mistake.
+      if (theirs.version > 0 && option !== undefined && option === read.peek(edits, name))
+        this.list(name, { address: option, version: theirs.version + VERSION_STEP.edit });
+      else if (own === undefined || isNewer(theirs, own)) this.list(name, theirs);
     }
+    // The visitor has been seen since its entry was edited, so later starts that omit the entry use the edit.
+    const address = this.option(roster.name);
+    if (address !== undefined && this.isEdited(roster.name) && this.listed(roster.name)?.version === 0)
+      this.list(roster.name, { address, version: 0 });
+  }
+
+  private option(name: string): string | undefined {
+    return read.text(read.peek(this.given, name));
+  }
+
+  private isEdited(name: string): boolean {
+    const listed = this.listed(name);
+    return listed !== undefined && listed.address !== this.addressOf(name);
   }
 
   private roster(): Roster {
@@ -180,7 +224,7 @@ export class Directory {
   private list(name: string, listed: Listed): void {
     const before = this.addressOf(name);
     this.write(() => {
-      this.store.list(name, listed, listed.version > 0 ? read.text(read.peek(this.given, name)) : undefined);
+      this.store.list(name, listed, listed.version > 0 ? this.option(name) : undefined);
       this.use(name, before);
       this.users?.peers.announce();
     });

@@ -86,7 +86,8 @@ export class DataFolder {
   list(name: string, listed: Listed, replaced?: string): void {
     this.change((known) => {
       known.addresses = { ...known.addresses, [name]: listed };
-      if (replaced !== undefined) known.replaced = { ...known.replaced, [name]: replaced };
+      if (replaced === undefined) delete known.replaced?.[name];
+      else known.replaced = { ...known.replaced, [name]: replaced };
     });
   }
 

@@ -101,6 +101,17 @@ it.each(PROTOCOLS)(
   },
 );
 
+it.each(PROTOCOLS)('a first member of a %s cluster can be removed, and added again at another address', async (protocol) => {
+  const options = { protocol, members: first('ab') };
+  const [a, b] = await Promise.all([start('a', options), start('b', options)]);
+  await a.removeMember('b');
+  await b.stop();
+  await a.submit('x');
+  const moved = await start('b', { ...options, address: at.e });
+  await a.addMember('b', at.e ?? '');
+  expect(await moved.read()).toEqual(['x']);
+});
+
 it('a member that is stopped while a disk write hangs keeps its data folder locked until that write ends', async () => {
   const members = first('a');
   const a = await start('a', { members });
@@ -159,7 +170,7 @@ it('starting with a `members` list that does not match the cluster fails with ad
   await a.stop();
   await expect(start('a', { members: first('ab') })).rejects.toThrow('leave b out, and add it with addMember');
   const again = await start('a', { members: first('ad') });
-  await expect(again.addMember('a', at.f ?? '')).rejects.toThrow('use that address, or a new name');
+  await expect(again.addMember('a', at.f ?? '')).rejects.toThrow('move it with changeAddress');
   expect(await again.submit('x')).toBe(0);
 });
 
