@@ -26,6 +26,8 @@ RestoresComeFirst == restores < MaxRestores => restores' > restores \/ blocked' 
 Always(x) == TRUE
 AlwaysFor(x, y) == TRUE
 Never(x) == FALSE
+Nobody(x) == {}
+NobodyFor(x, y) == {}
 
 \* Replaces HasChecked.
 QuorumHasChecked(i, views) == 2 * Cardinality(unaware[i]) < Cardinality(Everyone)

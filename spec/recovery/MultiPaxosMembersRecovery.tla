@@ -20,7 +20,7 @@ IsSettled(i) ==
 \* A server makes one change at a time, so there are at most two sets.
 ConfigViewOf(i) ==
     LET inForce == Members!VotersAt(i, commit[i] + 1)
-    IN  [term |-> ViewOf(i).term, commit |-> ViewOf(i).commit, rank |-> ViewOf(i).rank, perSlot |-> TRUE,
+    IN  [term |-> ViewOf(i).term, commit |-> ViewOf(i).commit, rank |-> ViewOf(i).rank, promised |-> promised[i],
          voters |-> OneOrBoth(Members!Newest(i, Len(votes[i])), inForce),
          electorates |-> OneOrBoth(Members!Newest(i, commit[i]), inForce),
          last |-> IF IsSettled(i) THEN ViewOf(i).last ELSE Absent]

@@ -6,7 +6,7 @@ EXTENDS MultiPaxos, OldFolders
 
 ViewOf(i) ==
     [term |-> maxBal[i], commit |-> commit[i], rank |-> <<commit[i], Len(votes[i])>>,
-     voters |-> <<Replica>>, electorates |-> <<Replica>>,
+     voters |-> <<Replica>>, electorates |-> <<Replica>>, promised |-> promised[i],
      last |-> IF phase[i] = "lead" THEN Len(votes[i]) ELSE Absent]
 
 Views == [i \in Replica |-> ViewOf(i)]

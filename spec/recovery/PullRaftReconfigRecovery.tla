@@ -11,7 +11,7 @@ IsSettled(i) == state[i] = "Primary" /\ LogIsHeld(i) /\ (config[i].term = curren
 ConfigViewOf(i) ==
     [term |-> ViewOf(i).term, commit |-> ViewOf(i).commit, rank |-> ViewOf(i).rank,
      voters |-> <<Voters(i)>>, electorates |-> <<Voters(i)>>, configId |-> <<config[i].term, config[i].version>>,
-     last |-> IF IsSettled(i) THEN LastIndex(i) ELSE Absent]
+     learners |-> config[i].learners, last |-> IF IsSettled(i) THEN LastIndex(i) ELSE Absent]
 
 ConfigViews == [i \in Server |-> ConfigViewOf(i)]
 ConfigAdmitted == Admitted(msgs, ConfigViews, HeaderOf)

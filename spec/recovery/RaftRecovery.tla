@@ -11,7 +11,7 @@ IsSettledLeader(i) ==
 ViewOf(i) ==
     LET sets == IF IsJoint(Config(i)) THEN <<Voters(i), Config(i).outgoing>> ELSE <<Voters(i)>>
     IN  [term |-> currentTerm[i], commit |-> commitIndex[i], rank |-> <<LastTerm(i), LastIndex(i)>>,
-         voters |-> sets, electorates |-> sets,
+         voters |-> sets, electorates |-> sets, learners |-> Config(i).learners,
          last |-> IF IsSettledLeader(i) THEN LastIndex(i) ELSE Absent]
 
 Views == [i \in Server |-> ViewOf(i)]

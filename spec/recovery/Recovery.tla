@@ -6,7 +6,7 @@
 (*                                                                         *)
 (* A protocol passes its state as the parameter views. For each server, a  *)
 (* view has the fields term, commit, rank, voters, electorates and last,   *)
-(* and may have configId and perSlot. RecoveryRules.tla explains them.     *)
+(* and may have learners, configId and promised. See RecoveryRules.tla.    *)
 (***************************************************************************)
 EXTENDS RecoveryRules
 
@@ -27,22 +27,25 @@ AcceptQuorum == Absent
 
 NoRank == <<0, 0>>
 
+Optional(view, field, default) == IF field \in DOMAIN view THEN view[field] ELSE default
+
 StandingOf(i, views) ==
     [server |-> i, isOld |-> mode[i] = "old", term |-> views[i].term, rank |-> views[i].rank,
      firstRank |-> IF mode[i] = "old" THEN firstRank[i] ELSE NoRank,
-     configId |-> IF "configId" \in DOMAIN views[i] THEN views[i].configId ELSE NoConfigId,
+     configId |-> Optional(views[i], "configId", NoConfigId),
+     learners |-> Optional(views[i], "learners", {}), promised |-> Optional(views[i], "promised", {}),
      voters |-> views[i].voters, electorates |-> views[i].electorates, last |-> views[i].last]
 
 SurveyOf(i, views) ==
     [own |-> StandingOf(i, views), commit |-> views[i].commit, floor |-> floor[i],
-     perSlot |-> "perSlot" \in DOMAIN views[i],
+     perSlot |-> "promised" \in DOMAIN views[i],
      answers |-> surveyed[i], witness |-> noticedBy[i], gone |-> Gone, acceptQuorum |-> AcceptQuorum]
 
 Limits(i, views) ==
     IF mode[i] = "old"
     THEN LimitsOf(SurveyOf(i, views))
     ELSE [takesPart |-> mode[i] = "normal", floor |-> floor[i], candidates |-> Everyone,
-          mayWin |-> TRUE, mayCampaign |-> TRUE]
+          isOrdered |-> FALSE, expected |-> {}, mayWin |-> TRUE, mayCampaign |-> TRUE]
 
 MayCampaign(i, views) == Limits(i, views).takesPart /\ Limits(i, views).mayCampaign
 
@@ -96,9 +99,10 @@ Answer(i, j, views) ==
 \* With its first answer, j forgets which entries i had confirmed.
 MustForget(j, i) == mode[i] = "old" /\ j \notin ServersOf(StillValid(i, j))
 
-\* A quorum of answers is not enough, because it may consist of old copies. The only voter asks all
-\* servers, because they may have become voters since.
-Checkers(i, view) == IF UNION ItemsOf(view.voters) = {i} THEN Everyone ELSE UNION ItemsOf(view.voters)
+\* A quorum of answers is not enough, because it may consist of old copies. The learners may have
+\* become voters since, so they are asked too. The only voter asks all servers.
+Checkers(i, view) ==
+    IF UNION ItemsOf(view.voters) = {i} THEN Everyone ELSE Optional(view, "learners", {}) \cup UNION ItemsOf(view.voters)
 HasChecked(i, views) == unaware[i] \cap Checkers(i, views[i]) \subseteq Gone
 
 BecomeNormal(i) ==

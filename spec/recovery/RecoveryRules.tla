@@ -24,9 +24,11 @@ NoConfigId == <<Absent, Absent>>
      term, rank   its term, and a pair of numbers that grows with its log
      firstRank    the rank with which it started, because that cannot change unnoticed
      voters       a sequence with its set of voters, or with two sets during a change
+     learners     the set of its learners
      configId     a pair that orders the lists of voters, or NoConfigId if the log contains the
                   voters or the server runs release 0.2.0
      electorates  a sequence of the sets in which it counts votes
+     promised     in MultiPaxos, the servers whose promises it holds as a candidate in this term
      last         its last index if it leads and has all committed entries, or Absent
 
    A survey is the knowledge of a recovering server:
@@ -35,7 +37,7 @@ NoConfigId == <<Absent, Absent>>
      answers       the latest answer of each server that has answered
      witness       the server that found the folder to be old
      gone          the servers that the operator has declared gone
-     perSlot       each slot is chosen by one set of voters, even during a change, as in MultiPaxos
+     perSlot       a candidate learns each slot from the promises, as in MultiPaxos
      acceptQuorum  the size of MultiPaxos's accept quorum, or Absent for a majority *)
 
 \* An answer is a standing with the term of the first answer. The set `before` contains the previous
@@ -56,33 +58,7 @@ HaveConfigIds(standings) == \A a \in standings : a.configId # NoConfigId
 HasConfigOf(a, b) == IF HaveConfigIds({a, b}) THEN ~IsAbove(b.configId, a.configId) ELSE a.voters = b.voters
 
 -----------------------------------------------------------------------------
-\* Whom to wait for
-
-\* The server's own list of voters may be out of date, so it uses the newest list. Of two equally new
-\* lists, another server's comes first, and then the last name.
-NewestStanding(s) ==
-    LET Key(a) == IF HaveConfigIds(s.answers \cup {s.own}) THEN a.configId ELSE a.rank
-        Beats(a, b) == IsAbove(Key(a), Key(b)) \/ (Key(a) = Key(b) /\ ComesBefore(b.server, a.server))
-    IN  IF \A a \in s.answers : IsAbove(Key(s.own), Key(a))
-        THEN s.own
-        ELSE CHOOSE a \in s.answers : \A b \in s.answers : ~Beats(b, a)
-
-NewestVoters(s) == UNION ItemsOf(NewestStanding(s).voters)
-
-\* The only voter has no other voter to ask, but its witness may know of later voters.
-Silent(s) ==
-    LET toAsk == IF NewestVoters(s) \subseteq {s.own.server} THEN {s.witness} ELSE NewestVoters(s)
-    IN  toAsk \ (ServersOf(s.answers) \cup {s.own.server})
-
-\* Any voter may be a candidate that holds a forgotten vote, so this wait has no timeout.
-HasSurveyed(s) == Silent(s) \subseteq s.gone
-
-\* The highest term in which the server may have voted.
-FloorOf(s) ==
-    Largest({s.floor} \cup {a.firstTerm : a \in {b \in s.answers : b.server \in NewestVoters(s)}})
-
------------------------------------------------------------------------------
-\* Elections
+\* Whose votes are needed
 
 VotesToWin(s, set) ==
     IF s.acceptQuorum = Absent THEN Cardinality(set) \div 2 + 1 ELSE Cardinality(set) + 1 - s.acceptQuorum
@@ -95,9 +71,42 @@ Outranks(a, b) ==
 Preferred(s) == {a \in s.answers : ~a.isOld \/ Outranks(a, s.own)}
 
 \* The server votes only if the preferred servers are too few. The servers that may vote are then
-\* exactly one quorum, so a candidate needs the vote of every intact server.
+\* exactly one quorum, so a candidate needs the vote of every intact server in the set.
 IsNeededIn(s, set) == s.own.server \in set /\ Cardinality(ServersOf(Preferred(s)) \cap set) < VotesToWin(s, set)
-IsNeededBy(s, candidate) == \E set \in ItemsOf(candidate.electorates) : IsNeededIn(s, set)
+SetsInNeed(s, candidate) == {set \in ItemsOf(candidate.electorates) : IsNeededIn(s, set)}
+IsNeededBy(s, candidate) == SetsInNeed(s, candidate) # {}
+
+-----------------------------------------------------------------------------
+\* Whom to wait for
+
+\* The server's own list of voters may be out of date, so it uses the newest list. Of two equally new
+\* lists, another server's comes first, and then the last name.
+NewestStanding(s) ==
+    LET Key(a) == IF HaveConfigIds(s.answers \cup {s.own}) THEN a.configId ELSE a.rank
+        Beats(a, b) == IsAbove(Key(a), Key(b)) \/ (Key(a) = Key(b) /\ ComesBefore(b.server, a.server))
+    IN  IF \A a \in s.answers : IsAbove(Key(s.own), Key(a))
+        THEN s.own
+        ELSE CHOOSE a \in s.answers : \A b \in s.answers : ~Beats(b, a)
+
+NewestVoters(s) == LET newest == NewestStanding(s) IN UNION ItemsOf(newest.voters \o newest.electorates)
+
+\* If the preferred voters are no quorum, they may all have missed the promotion of a learner.
+PossibleVoters(s) == IF IsNeededBy(s, NewestStanding(s)) THEN NewestStanding(s).learners ELSE {}
+
+\* The only voter has no other voter to ask, but its witness may know of later voters.
+Silent(s) ==
+    LET toAsk == IF NewestVoters(s) \subseteq {s.own.server} THEN {s.witness} ELSE NewestVoters(s)
+    IN  (toAsk \cup PossibleVoters(s)) \ (ServersOf(s.answers) \cup {s.own.server})
+
+\* Any voter may be a candidate that holds a forgotten vote, so this wait has no timeout.
+HasSurveyed(s) == Silent(s) \subseteq s.gone
+
+\* The highest term in which the server may have voted.
+FloorOf(s) ==
+    Largest({s.floor} \cup {a.firstTerm : a \in {b \in s.answers : b.server \in NewestVoters(s)}})
+
+-----------------------------------------------------------------------------
+\* Elections
 
 \* A quorum of an outdated list of voters may leave out the intact servers.
 KnowsVoters(s, candidate) ==
@@ -106,18 +115,29 @@ KnowsVoters(s, candidate) ==
        THEN HasConfigOf(candidate, NewestStanding(s))
        ELSE ~IsAbove(NewestStanding(s).rank, candidate.rank)
 
-\* A promise that one set needs also counts in the other set, where it can replace that of an intact
-\* server. If such servers can run for election, the candidate must be the best of them. Its
-\* uncommitted voters count too, because its next ballot may arrive before its next answer.
-SkipsNobody(s, candidate) ==
-    LET sets == {set \in ItemsOf(candidate.electorates \o candidate.voters) : s.own.server \in set}
-        optional == (UNION sets) \ UNION {set \in sets : IsNeededIn(s, set)}
-        rivals == {a \in s.answers : ~a.isOld /\ KnowsVoters(s, a) /\ a.server \in optional \cap UNION ItemsOf(a.electorates)}
-    IN  s.perSlot => \A a \in rivals : candidate \in rivals /\ ~IsAbove(a.rank, candidate.rank)
+\* The intact voters without which the candidate could win, although it may lack their entries.
+\* During a change, a vote that one set needs also counts in the other set, in place of theirs.
+Bypassed(s, candidate) ==
+    LET optional == NewestVoters(s) \ UNION SetsInNeed(s, candidate)
+        HasEntriesOf(a) == IF s.perSlot THEN a.server \in candidate.promised ELSE ~IsAbove(a.rank, candidate.rank)
+    IN  ServersOf({a \in s.answers \ {candidate} : ~a.isOld /\ a.server \in optional /\ ~HasEntriesOf(a)})
 
-\* A removed server has no vote of its own, and may be the only one that knows the new voters.
+\* A candidate of MultiPaxos can still obtain the entries during its election. See Expected.
+Candidates(s) == {a \in s.answers : KnowsVoters(s, a) /\ IsNeededBy(s, a) /\ (s.perSlot \/ Bypassed(s, a) = {})}
+
+\* The election messages of MultiPaxos that the server handles now. It promises a ballot only after
+\* the candidate has reported that this ballot bypasses nobody. As a candidate, it handles the
+\* promises of the bypassed voters first.
+Expected(s) ==
+    {[from |-> a.server, election |-> a.term, isGrant |-> FALSE] : a \in {b \in s.answers : Bypassed(s, b) = {}}}
+    \cup {[from |-> j, election |-> s.own.term, isGrant |-> TRUE] :
+            j \in IF Bypassed(s, s.own) = {} THEN ServersOf(s.answers) ELSE Bypassed(s, s.own)}
+
+\* A server that is a quorum by itself has no promises to put off. A removed server has no vote of
+\* its own, and may be the only one that knows the new voters.
 MayWin(s) ==
-    /\ KnowsVoters(s, s.own) /\ SkipsNobody(s, s.own)
+    /\ KnowsVoters(s, s.own)
+    /\ Bypassed(s, s.own) = {} \/ (s.perSlot /\ \A set \in SetsInNeed(s, s.own) : VotesToWin(s, set) > 1)
     /\ IsNeededBy(s, s.own) \/ s.own.server \notin UNION ItemsOf(s.own.electorates)
 
 \* A replica of MultiPaxos ignores leaders below its own ballot. An election that it cannot win
@@ -129,7 +149,9 @@ MustRevealTerm(s) ==
 LimitsOf(s) ==
     [takesPart |-> HasSurveyed(s),
      floor |-> FloorOf(s),
-     candidates |-> ServersOf({a \in s.answers : KnowsVoters(s, a) /\ IsNeededBy(s, a) /\ SkipsNobody(s, a)}),
+     candidates |-> ServersOf(Candidates(s)),
+     isOrdered |-> s.perSlot,
+     expected |-> IF s.perSlot THEN Expected(s) ELSE {},
      mayWin |-> MayWin(s),
      mayCampaign |-> MayWin(s) \/ MustRevealTerm(s)]
 
@@ -143,7 +165,7 @@ HasCaughtUp(s) ==
         /\ HasLogOf(s.own) \/ \E a \in s.answers : HasLogOf(a) /\ HasVotersOf(s, a)
 
 -----------------------------------------------------------------------------
-(* The server enforces its limits by dropping messages. It looks only at a message's header:
+(* The server enforces its limits by dropping or delaying messages. It looks only at the header:
      from, term  the sender, and the message's term
      election    the term for which the message requests or grants a vote, or Absent
      isGrant     the message grants a vote *)
@@ -164,4 +186,6 @@ Admits(limits, ownTerm, header) ==
                 \/ header.term < ownTerm
                 \/ /\ IF header.isGrant THEN limits.mayWin ELSE header.from \in limits.candidates
                    /\ IsFreshTerm(limits, header.election)
+                   /\ limits.isOrdered =>
+                        [from |-> header.from, election |-> header.election, isGrant |-> header.isGrant] \in limits.expected
 =============================================================================

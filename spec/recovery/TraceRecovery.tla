@@ -20,10 +20,11 @@ TraceNext == UNCHANGED <<recoveryVars, logged, result>>
 
 \* JSON has no sets.
 SetsOf(lists) == [n \in DOMAIN lists |-> ItemsOf(lists[n])]
-WithSets(x) == [x EXCEPT !.voters = SetsOf(@), !.electorates = SetsOf(@)]
+WithSets(x) == [x EXCEPT !.voters = SetsOf(@), !.electorates = SetsOf(@), !.learners = ItemsOf(@)]
+LoggedStanding(x) == [WithSets(x) EXCEPT !.promised = ItemsOf(@)]
 
 Decision(x) ==
-    LET s == [x EXCEPT !.own = WithSets(@), !.answers = {WithSets(a) : a \in ItemsOf(@)}, !.gone = ItemsOf(@)]
+    LET s == [x EXCEPT !.own = LoggedStanding(@), !.answers = {LoggedStanding(a) : a \in ItemsOf(@)}, !.gone = ItemsOf(@)]
     IN  [limits |-> LimitsOf(s), hasCaughtUp |-> HasSurveyed(s) /\ HasCaughtUp(s)]
 
 Observation(i) ==
@@ -35,7 +36,7 @@ Question(line) ==
       [] line.action = "Observe" -> [i \in Everyone |-> Observation(i)]
       [] line.action = "Admit" ->
             [n \in DOMAIN line.headers |->
-                Admits([line.limits EXCEPT !.candidates = ItemsOf(@)], line.term, line.headers[n])]
+                Admits([line.limits EXCEPT !.candidates = ItemsOf(@), !.expected = ItemsOf(@)], line.term, line.headers[n])]
 
 RecoveryAction(line) ==
     CASE line.action = "Start" ->

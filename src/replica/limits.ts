@@ -2,7 +2,7 @@ import type { Terms } from './contract/runnable.ts';
 
 /**
  * What a replica may do while its disk may be older than what it has confirmed (spec/recovery/README.md). The loop enforces the limits by dropping
- * messages and timeouts, which every protocol tolerates.
+ * or delaying messages and timeouts, which every protocol tolerates.
  */
 export interface Limits {
   /** If false, the replica handles no messages and no election timeouts. */
@@ -11,6 +11,8 @@ export interface Limits {
   readonly floor: number;
   /** The servers that it may vote for. */
   readonly candidates: readonly string[] | 'all';
+  /** If set, it handles only these requests for votes and grants of votes now. Others wait until they are expected. */
+  readonly expected?: readonly { readonly from: string; readonly election: number; readonly isGrant: boolean }[];
   /** Whether it may count the votes that it gets. */
   readonly mayWin: boolean;
   readonly mayCampaign: boolean;
@@ -29,5 +31,6 @@ export function admits(limits: Limits, own: number, from: string, { term, electi
   if (term === undefined) return true;
   if (election === undefined) return Math.max(own, term) >= floor;
   const isAllowed = isGrant ? mayWin : mayVoteFor(limits, from);
-  return term < own || (isAllowed && election > floor);
+  const isExpected = limits.expected?.some((one) => one.from === from && one.election === election && one.isGrant === isGrant) ?? true;
+  return term < own || (isAllowed && isExpected && election > floor);
 }

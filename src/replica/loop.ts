@@ -95,6 +95,8 @@ export class Loop<T> {
   /** Ticks and messages wait for the next turn, so a leader never counts an acknowledgement before its own write of the entry is durable. */
   private events: Queued[] = [];
   private limits: Limits = NO_LIMITS;
+  /** Each server's last election message that was not expected yet. It is kept because MultiPaxos sends it only once. */
+  private readonly early: Map<string, Queued> = new Map();
   private outgoing: Outgoing[] = [];
   private notices: Message[] = [];
   private current: View;
@@ -188,6 +190,9 @@ export class Loop<T> {
 
   limit(limits: Limits): void {
     this.limits = limits;
+    // They go first, because they arrived before any queued `Forget`.
+    this.events.unshift(...this.early.values());
+    this.early.clear();
   }
 
   /** Brings the election forward if no voter was heard during the last election timeout. */
@@ -285,8 +290,10 @@ export class Loop<T> {
     let isBeat = false;
     for (const event of events) {
       if (event.type === 'Receive') this.deliver(event);
-      else if (event.type === 'Forget') replica.forget(event.server);
-      else if (event.type === 'Resign') this.collect(replica.checkQuorum([]));
+      else if (event.type === 'Forget') {
+        replica.forget(event.server);
+        this.early.delete(event.server);
+      } else if (event.type === 'Resign') this.collect(replica.checkQuorum([]));
       else if (event.type === 'ElectionTimeout') this.timeOut();
       else if (event.type !== 'HeartbeatTimeout') this.handle(event);
       else {
@@ -349,7 +356,10 @@ export class Loop<T> {
     if (polled !== undefined) return this.deliverPoll(event.from, polled);
     const { term, commit } = this.current;
     const isFree = limits.takesPart && limits.candidates === 'all' && limits.floor < term;
-    if (!isFree && !admits(limits, replica.view().term, event.from, replica.terms(event.m))) return;
+    if (!isFree && !admits(limits, replica.view().term, event.from, replica.terms(event.m))) {
+      if (limits.expected !== undefined && replica.terms(event.m).election !== undefined) this.early.set(event.from, event);
+      return;
+    }
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
     const isSame = replica.value(commit) === value;

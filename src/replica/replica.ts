@@ -80,6 +80,8 @@ export interface Replica {
   rank(): Rank;
   configId(): Rank | undefined;
   forget(server: string): void;
+  /** See `Recoverable.promised`. */
+  promised(): readonly string[] | undefined;
   /** See `Runnable.electorates`. */
   electorates(): readonly (readonly string[])[] | undefined;
   /** Writes a piece of the next snapshot ahead of time, with the next changes. */
@@ -241,6 +243,10 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
 
   electorates(): readonly (readonly string[])[] | undefined {
     return this.p.runnable.electorates?.(this.config, this.state);
+  }
+
+  promised(): readonly string[] | undefined {
+    return this.p.runnable.recovery?.promised?.(this.state);
   }
 
   forget(server: string): void {

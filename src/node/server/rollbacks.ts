@@ -1,5 +1,5 @@
 import { DivergedError } from '../../replica/diverged.ts';
-import { electors } from '../../replica/elections.ts';
+import { electors, membersOf } from '../../replica/elections.ts';
 import { NO_LIMITS } from '../../replica/limits.ts';
 import type { Loop } from '../../replica/loop.ts';
 import type { Records } from '../../replica/records.ts';
@@ -21,7 +21,7 @@ import type { Change, World } from './world/world.ts';
  * - A server whose folder is old follows the rules of rollback/recovery.ts until it has caught up.
  */
 
-/** A starting server waits this many election timeouts for silent voters. The wait is longer if no server that answers is running normally. */
+/** A starting server waits this many election timeouts for silent members. The wait is longer if no server that answers is running normally. */
 const PATIENCE = { warm: 1, cold: 3 } as const;
 /** Without another write to join, new memories are written after this many heartbeats. */
 const QUIET_BEATS = 5;
@@ -226,12 +226,12 @@ export class Rollbacks {
     this.update();
   }
 
-  /** The voters that have not answered the check. The only voter asks all listed servers, because they may have become voters since. */
+  /** The members that have not answered the check. Learners may have become voters since. The only voter asks all listed servers. */
   private unheard(): readonly string[] {
     const { self, recoverWithout = [] } = this.p.settings;
-    const voters = new Set(this.isOnlyVoter ? this.p.others() : this.p.groups.flatMap(({ loop }) => electors(loop.view)));
+    const asked = new Set(this.isOnlyVoter ? this.p.others() : this.p.groups.flatMap(({ loop }) => membersOf(loop.view)));
     const hasAnswered = ({ isLinked, isEarlierRelease }: Peer): boolean => isLinked || isEarlierRelease;
-    return [...voters].filter((name) => name !== self && !recoverWithout.includes(name) && !hasAnswered(this.peer(name)));
+    return [...asked].filter((name) => name !== self && !recoverWithout.includes(name) && !hasAnswered(this.peer(name)));
   }
 
   /** Ends the check or the recovery if it is complete, and tells each replica what it may do. */
@@ -267,7 +267,7 @@ export class Rollbacks {
   }
 
   private standing({ loop, replica }: Group, n: number): Standing {
-    const { term, role, last, voters, outgoing } = loop.view;
+    const { term, role, last, voters, outgoing, learners } = loop.view;
     const [rank, electorates] = [replica.rank(), replica.electorates()];
     const leads = role === 'leader' && replica.whyUnsettled() === undefined;
     const sets = outgoing === undefined ? [voters] : [voters, outgoing];
@@ -278,6 +278,8 @@ export class Rollbacks {
       rank,
       firstRank: this.first[n]?.rank ?? rank,
       voters: sets,
+      learners,
+      promised: replica.promised(),
       configId: replica.configId(),
       ...(leads && { last }),
       ...(electorates && { electorates }),

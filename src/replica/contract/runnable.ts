@@ -111,6 +111,8 @@ export interface Recoverable<S> {
   rank(state: S): Rank;
   /** Orders the lists of voters, if the protocol keeps them outside its log. */
   configId?(state: S): Rank;
+  /** The servers whose promises a candidate holds, if the protocol's candidates learn entries from promises. */
+  promised?(state: S): readonly string[];
   /** Forgets what another server has confirmed, because that server has lost it. */
   forget(state: S, server: string): S;
 }

@@ -131,6 +131,7 @@ const recovery: Recoverable<MultiPaxosState> = {
   },
   // The commit comes first, so that no copy is left out of an election while it knows more decisions than one that takes part.
   rank: (s) => [s.commit, LastSlot(s)],
+  promised: (s) => s.promised,
   // A replica asks for the slots that it lacks, whatever it has accepted before.
   forget: (s) => s,
 };

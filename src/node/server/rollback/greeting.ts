@@ -39,7 +39,7 @@ function readRank(x: unknown): Rank | undefined {
 
 const readStanding = withFields(
   { isOld: flag, term: index, rank: readRank, firstRank: readRank, voters: list(list(text)) },
-  { last: index, electorates: list(list(text)), configId: readRank },
+  { last: index, electorates: list(list(text)), configId: readRank, learners: list(text), promised: list(text) },
 );
 
 export const readGreeting: read.Reader<Greeting> = withFields(

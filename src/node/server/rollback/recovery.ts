@@ -1,4 +1,4 @@
-import { compare } from '../../../core/index.ts';
+import { compare, countIn } from '../../../core/index.ts';
 import type { Rank } from '../../../replica/contract/runnable.ts';
 import type { Limits } from '../../../replica/limits.ts';
 
@@ -14,6 +14,10 @@ export interface Standing {
   readonly firstRank: Rank;
   /** A decision needs a quorum of each set. There are two during a change of voters. */
   readonly voters: readonly (readonly string[])[];
+  /** Earlier releases omit them. */
+  readonly learners?: readonly string[];
+  /** See `Recoverable.promised`. Earlier releases omit it. */
+  readonly promised?: readonly string[] | undefined;
   /** See `Recoverable.configId`. Release 0.2.0 omits it. */
   readonly configId?: Rank | undefined;
   /** See `Runnable.electorates`. Default: `voters`. */
@@ -45,7 +49,7 @@ export interface Survey {
 }
 
 export interface Recovery {
-  /** The voters that have not answered. The server takes no part until there are none. */
+  /** The servers whose answers are missing. The server takes no part until there are none. */
   readonly waitingFor: readonly string[];
   /** Whether the recovery goes on without a voter that is gone. */
   readonly isForced: boolean;
@@ -59,44 +63,21 @@ export function answerOf(server: string, standing: Standing, before: Answer | un
   return { ...standing, ...(last !== undefined && { last }), server, firstTerm: before?.firstTerm ?? standing.term };
 }
 
-export function recoveryOf(survey: Survey): Recovery {
-  const { self, own, commit, witness, gone, acceptQuorum } = survey;
-  const answers = survey.answers.toSorted((a, b) => compare(a.server, b.server));
+export function recoveryOf(unsorted: Survey): Recovery {
+  const survey = { ...unsorted, answers: unsorted.answers.toSorted((a, b) => compare(a.server, b.server)) };
+  const { self, own, answers, commit, witness, gone } = survey;
   // The server's own list of members may be out of date.
   const order = [own, ...answers].every(({ configId }) => configId !== undefined) ? 'configId' : 'rank';
   const newest = answers.reduce<Standing>((best, answer) => (compare(answer[order], best[order]) >= 0 ? answer : best), own);
-  const voters = [...new Set(newest.voters.flat())];
+  const voters = [...newest.voters, ...electoratesOf(newest)].flat();
   const heard = answers.filter(({ server }) => voters.includes(server));
   // The only voter has no other voter to ask, but its witness may know of voters that were added later.
-  const asked = voters.every((name) => name === self) ? [witness] : voters;
-  const silent = asked.filter((name) => name !== self && !answers.some(({ server }) => server === name));
+  const asked = new Set(voters.every((name) => name === self) ? [witness] : voters);
+  // RecoveryRules!PossibleVoters. Voters that are no quorum may all have missed the promotion of a learner.
+  if (setsInNeed(survey, newest).length > 0) for (const name of newest.learners ?? []) asked.add(name);
+  const silent = [...asked].filter((name) => name !== self && !answers.some(({ server }) => server === name));
   const waitingFor = silent.filter((name) => !gone.includes(name));
   const floor = Math.max(survey.floor, ...heard.map(({ firstTerm }) => firstTerm));
-
-  const quorum = ({ length }: readonly string[]): number => length + 1 - (acceptQuorum ?? Math.ceil(length / 2));
-  const before = answers.filter((answer) => !answer.isOld || outranks(answer, self, own.firstRank));
-  // RecoveryRules!IsNeededBy. Those that may vote are exactly one quorum, so every intact server must take part in the election.
-  const isNeededIn = (set: readonly string[]): boolean =>
-    set.includes(self) && before.filter(({ server }) => set.includes(server)).length < quorum(set);
-  // A candidate counts votes by its own list of voters. If that list is out of date, a quorum of it may leave out the intact servers.
-  const isCurrent = (candidate: Standing): boolean =>
-    compare(candidate.voters, newest.voters) === 0 ||
-    (own.configId === undefined ? compare(candidate.rank, newest.rank) >= 0 : hasConfigOf(candidate, newest));
-  // RecoveryRules!SkipsNobody. In MultiPaxos, a promise that one set needs could replace that of an intact server in the other set.
-  const electable = answers.filter((answer) => !answer.isOld && isCurrent(answer) && electoratesOf(answer).flat().includes(answer.server));
-  const skipsNobody = (candidate: Standing): boolean => {
-    const sets = candidate.electorates?.concat(candidate.voters).filter((set) => set.includes(self)) ?? [];
-    const required = sets.filter(isNeededIn).flat();
-    const rivals: readonly Standing[] = electable.filter(({ server }) => sets.flat().includes(server) && !required.includes(server));
-    return rivals.every(({ rank }) => rivals.includes(candidate) && compare(candidate.rank, rank) >= 0);
-  };
-  const isEligible = (candidate: Standing): boolean => isCurrent(candidate) && skipsNobody(candidate);
-  const candidates = answers.filter((answer) => isEligible(answer) && electoratesOf(answer).some(isNeededIn)).map(({ server }) => server);
-  // A removed server has no vote of its own, and may be the only one that knows the new voters.
-  const mayWin = isEligible(own) && (electoratesOf(own).some(isNeededIn) || !electoratesOf(own).flat().includes(self));
-  // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them about it, and it cannot win without votes.
-  const isAhead = before.every(({ server, term }) => term < own.term || !voters.includes(server));
-  const mustRevealTerm = isAhead && own.voters.every((set) => quorum(set) > 1 || !set.includes(self));
 
   const hasLeadersLog = (leader: Standing): boolean => leader.term >= floor && leader.last !== undefined && leader.last <= commit;
   const hasLeadersVoters = (leader: Standing): boolean => own.configId === undefined || hasConfigOf(own, leader);
@@ -105,9 +86,55 @@ export function recoveryOf(survey: Survey): Recovery {
   return {
     waitingFor,
     isForced: takesPart && silent.length > 0,
-    limits: { takesPart, floor, candidates, mayWin, mayCampaign: mayWin || mustRevealTerm },
+    limits: { takesPart, floor, ...electionLimits(survey, newest, heard) },
     hasCaughtUp: takesPart && isComplete,
   };
+}
+
+/** @param voters the answers of the newest voters */
+function electionLimits(survey: Survey, newest: Standing, voters: readonly Answer[]): Omit<Limits, 'takesPart' | 'floor'> {
+  const { self, own, answers } = survey;
+  const perSlot = own.promised !== undefined;
+  // A candidate counts votes by its own list of voters. If that list is out of date, a quorum of it may leave out the intact servers.
+  const isCurrent = (candidate: Standing): boolean =>
+    compare(candidate.voters, newest.voters) === 0 ||
+    (own.configId === undefined ? compare(candidate.rank, newest.rank) >= 0 : hasConfigOf(candidate, newest));
+  // RecoveryRules!Bypassed. During a change, a vote that one set needs could replace the vote of an intact server in the other set.
+  const bypassed = (candidate: Standing): readonly Answer[] => {
+    const required = setsInNeed(survey, candidate).flat();
+    const optional = voters.filter((voter) => voter !== candidate && !voter.isOld && !required.includes(voter.server));
+    return optional.filter(({ server, rank }) => (perSlot ? !candidate.promised?.includes(server) : compare(rank, candidate.rank) > 0));
+  };
+  const complete = answers.filter((answer) => bypassed(answer).length === 0);
+  const candidates = (perSlot ? answers : complete).filter((answer) => isCurrent(answer) && setsInNeed(survey, answer).length > 0);
+  const [awaited, ownSets] = [bypassed(own), setsInNeed(survey, own)];
+  // RecoveryRules!Expected. In MultiPaxos, the promises of the bypassed voters come first.
+  const expected = [
+    ...complete.map(({ server, term }) => ({ from: server, election: term, isGrant: false })),
+    ...(awaited.length > 0 ? awaited : answers).map(({ server }) => ({ from: server, election: own.term, isGrant: true })),
+  ];
+  const canWait = perSlot && ownSets.every((set) => votesToWin(survey, set) > 1);
+  // A removed server has no vote of its own, and may be the only one that knows the new voters.
+  const mayWin = isCurrent(own) && (awaited.length === 0 || canWait) && (ownSets.length > 0 || !electoratesOf(own).flat().includes(self));
+  // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them about it, and it cannot win without votes.
+  const isAhead = voters.every((voter) => voter.term < own.term || !isPreferred(survey, voter));
+  const mustRevealTerm = isAhead && own.voters.every((set) => votesToWin(survey, set) > 1 || !set.includes(self));
+  return {
+    candidates: candidates.map(({ server }) => server),
+    ...(perSlot && { expected }),
+    mayWin,
+    mayCampaign: mayWin || mustRevealTerm,
+  };
+}
+
+function votesToWin({ acceptQuorum }: Survey, { length }: readonly string[]): number {
+  return length + 1 - (acceptQuorum ?? Math.ceil(length / 2));
+}
+
+/** RecoveryRules!SetsInNeed. The servers that may vote in such a set are exactly one quorum, so all its intact servers must vote. */
+function setsInNeed(survey: Survey, candidate: Standing): Standing['voters'] {
+  const preferred = survey.answers.filter((answer) => isPreferred(survey, answer)).map(({ server }) => server);
+  return electoratesOf(candidate).filter((set) => set.includes(survey.self) && countIn(preferred, set) < votesToWin(survey, set));
 }
 
 /** A server is needed only in a set whose votes count. Otherwise old folders could elect a leader without the intact server. */
@@ -120,7 +147,7 @@ function hasConfigOf(a: Standing, b: Standing): boolean {
   return a.configId && b.configId ? compare(a.configId, b.configId) >= 0 : compare(a.voters, b.voters) === 0;
 }
 
-/** RecoveryRules!Outranks. */
-function outranks({ server, firstRank }: Answer, self: string, rank: Rank): boolean {
-  return (compare(firstRank, rank) || compare(self, server)) > 0;
+/** RecoveryRules!Preferred: the intact servers and the better copies. */
+function isPreferred({ self, own }: Survey, { server, isOld, firstRank }: Answer): boolean {
+  return !isOld || (compare(firstRank, own.firstRank) || compare(self, server)) > 0;
 }

@@ -53,12 +53,3 @@ it('a server that is recovering from data loss grants pre-votes only to the memb
   for (const from of ['b', 'c', 'removed']) loop.receive(from, { kind: 'protocol', m: { type: 'Poll', id: 1, term: 5, commit: 0 } });
   expect(loop.ready().sendAfterWrite).toMatchObject([{ to: 'c', body: { m: { type: 'Support' } } }]);
 });
-
-it('while MultiPaxos adds a third voter, a restored server supports only that voter, even against one that has not committed the change', () => {
-  const two = ['a', 'b'];
-  const both = [[...two, 'c'], two];
-  const own = { ...standing('a', 1, 0, [two], true), electorates: [two] };
-  const added = { ...standing('c', 1, 9, both), electorates: both };
-  for (const electorates of [both, [two]])
-    expect(limitsOf(own, { ...standing('b', 1, 5, both), electorates }, added)).toMatchObject({ mayWin: false, candidates: ['c'] });
-});

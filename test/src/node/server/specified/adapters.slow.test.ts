@@ -12,14 +12,14 @@ const SERVERS = ['s1', 's2', 's3'];
 const CASES = [
   { protocol: 'raft', module: 'Raft', types: 9, fields: 'currentTerm log snapshot state commitIndex matchIndex transferee' },
   { protocol: 'pull-raft', module: 'PullRaft', types: 8, fields: 'currentTerm log state commitPoint lastPosition syncSource cursor' },
-  { protocol: 'multi-paxos', module: 'MultiPaxos', types: 6, fields: 'maxBal votes commit phase acks' },
+  { protocol: 'multi-paxos', module: 'MultiPaxos', types: 6, fields: 'maxBal votes commit phase acks promised' },
   {
     protocol: 'pull-raft',
     module: 'PullRaftReconfig',
     types: 10,
     fields: 'currentTerm log state commitPoint lastPosition syncSource cursor config heldBy',
   },
-  { protocol: 'multi-paxos', module: 'MultiPaxosMembers', types: 7, fields: 'maxBal votes commit phase acks best' },
+  { protocol: 'multi-paxos', module: 'MultiPaxosMembers', types: 7, fields: 'maxBal votes commit phase acks promised best' },
 ] as const;
 
 const FIXED_VOTERS = { init: 'Committed({s1, s2}, {})', next: 'Next', prefix: '', constants: '' };
@@ -85,11 +85,13 @@ it.each(CASES)(
           continue;
         }
         const state = { ...runnable.init(c, sample.i), ...sample.state };
-        const { term, commit, role, last, voters, outgoing } = runnable.view(c, sample.i, state);
+        const { term, commit, role, last, voters, outgoing, learners } = runnable.view(c, sample.i, state);
         const leads = role === 'leader' && runnable.whyUnsettled?.(c, sample.i, state) === undefined;
         expect(sample).toMatchObject({ view: { term, commit, rank: recovery.rank(state), last: leads ? last : ABSENT } });
         if ('configId' in sample.view) expect(recovery.configId?.(state)).toEqual(sample.view.configId);
-        if ('perSlot' in sample.view) {
+        expect(recovery.promised?.(state)).toEqual('promised' in sample.view ? sample.view.promised : undefined);
+        if ('learners' in sample.view) expect(learners).toEqual(sample.view.learners);
+        if (module === 'MultiPaxosMembers') {
           const electorates = runnable.electorates?.(c, state).toSorted((a, b) => a.length - b.length);
           expect(sample.view).toMatchObject({ voters: outgoing ? [voters, outgoing] : [voters], electorates });
         }

@@ -12,7 +12,8 @@ import type { Line } from './validate.ts';
 export const ABSENT = -1;
 
 export function loggedLimits(limits: Limits): object {
-  return { ...limits, candidates: limits.candidates === 'all' ? NAMES : limits.candidates };
+  const { candidates, expected } = limits;
+  return { ...limits, candidates: candidates === 'all' ? NAMES : candidates, isOrdered: expected !== undefined, expected: expected ?? [] };
 }
 
 export class Member {
@@ -62,7 +63,7 @@ export class Member {
   loggedView(): object {
     const { term, commit, last, role } = this.view;
     const leads = role === 'leader' && this.isSettled;
-    return { term, commit, rank: [0, last], voters: [NAMES], electorates: [NAMES], last: leads ? last : ABSENT };
+    return { term, commit, rank: [0, last], voters: [NAMES], electorates: [NAMES], learners: [], last: leads ? last : ABSENT };
   }
 
   private group(view: Member['view']): object {
@@ -76,6 +77,7 @@ export class Member {
     const replica = {
       rank: () => [0, view.last],
       configId: () => undefined,
+      promised: () => undefined,
       electorates: () => undefined,
       whyUnsettled: () => (this.isSettled ? undefined : 'new'),
     };

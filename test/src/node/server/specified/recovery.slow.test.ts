@@ -28,8 +28,9 @@ function decision(random: Random): Line {
   const some = (chance: number): string[] => FIVE.filter(() => random.chance(chance));
   const sets = (): string[][] => (random.chance(0.7) ? [some(0.6)] : [some(0.6), some(0.4)]);
   const perSlot = random.chance(0.5);
-  const usual = perSlot && random.chance(0.7) ? [some(0.9), some(0.4)] : sets();
+  const usual = random.chance(0.6) ? [some(0.9), some(0.4)] : sets();
   const shareWithIds = random.pick([0, 0.7, 1]);
+  const self = random.pick(FIVE);
   const answer = (server: string): Answer => ({
     server,
     isOld: random.chance(0.6),
@@ -39,18 +40,26 @@ function decision(random: Random): Line {
     firstRank: [random.below(2), random.below(2)],
     voters: random.chance(0.7) ? usual : sets(),
     ...(perSlot && { electorates: random.chance(0.6) ? usual : sets() }),
+    // Earlier releases report neither promises nor learners.
+    ...((server === self || random.chance(0.8)) && { learners: some(0.2), ...(perSlot && { promised: some(0.4) }) }),
     ...(random.chance(shareWithIds) && { configId: [random.below(2), random.below(2)] }),
     ...(random.chance(0.4) && { last: random.below(3) }),
   });
-  const self = random.pick(FIVE);
   const others = some(0.8).filter((name) => name !== self);
   const [own, answers] = [answer(self), (random.chance(0.5) ? others : others.toReversed()).map(answer)];
   const acceptQuorum = random.pick([undefined, undefined, 1, 2]);
   const rest = { commit: random.below(3), floor: random.below(3), witness: random.pick(FIVE), gone: some(0.2) };
   const { limits, hasCaughtUp } = recoveryOf({ self, own, answers, acceptQuorum, ...rest });
-  const logged = (one: Answer): object => ({ last: ABSENT, configId: [ABSENT, ABSENT], electorates: one.voters, ...one });
+  const logged = (one: Answer): object => ({
+    last: ABSENT,
+    configId: [ABSENT, ABSENT],
+    electorates: one.voters,
+    learners: [],
+    promised: [],
+    ...one,
+  });
   const survey = { ...rest, perSlot, own: logged(own), answers: answers.map(logged), acceptQuorum: acceptQuorum ?? ABSENT };
-  return { action: 'Decide', survey, seen: { result: { limits, hasCaughtUp } } };
+  return { action: 'Decide', survey, seen: { result: { limits: loggedLimits(limits), hasCaughtUp } } };
 }
 
 /** Records which messages a real loop in term 2 passes to its replica under these limits. Each message is its own header. */
@@ -80,7 +89,10 @@ function admissions(limits: Limits): Line {
 it('a server restored from a backup restricts its votes and drops messages exactly as RecoveryRules.tla specifies', () => {
   const random = randomOf(SEED, 'surveys');
   const recovering = [true, false].flatMap((mayWin) => [['n2'], ['n3']].map((candidates) => ({ mayWin, candidates })));
-  const limits = [...recovering, { mayWin: true, candidates: 'all' as const }].flatMap((votes) =>
+  const ordered = ['n2', 'n3'].flatMap((from) =>
+    [true, false].map((isGrant) => ({ mayWin: true, candidates: ['n2'], expected: [{ from, election: 3, isGrant }] })),
+  );
+  const limits = [...recovering, ...ordered, { mayWin: true, candidates: 'all' as const }].flatMap((votes) =>
     [ABSENT, 1, 2, 3, 4].flatMap((floor) => [true, false].map((takesPart) => ({ ...votes, floor, takesPart, mayCampaign: true }))),
   );
   expectSpecified(FIVE, [...Array.from({ length: 1000 }, () => decision(random)), ...limits.map(admissions)]);
