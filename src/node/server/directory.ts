@@ -1,7 +1,7 @@
 import { read } from '../../core/index.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { disagreeOn, hasLostFolder, isSameCluster, newClusterId, type Roster } from './cluster-identity.ts';
-import type { DataFolder } from './disk/data-folder.ts';
+import type { IdentityStore } from './disk/data-folder.ts';
 import { type Listed, readAddresses, StoreError, unpackPeers } from './disk/identity.ts';
 import { addressOf } from './options.ts';
 import { FrameError } from './tcp/frames.ts';
@@ -71,13 +71,13 @@ export function isAddress(text: string): boolean {
 
 export class Directory {
   readonly isOpen: boolean;
-  private readonly store: DataFolder;
+  private readonly store: IdentityStore;
   /** The addresses from the options. A later change of address overrides one, until it is edited. */
   private readonly given: Readonly<Record<string, string>>;
   private readonly visits: Map<string, Visit> = new Map();
   private users: Users | undefined;
 
-  constructor(store: DataFolder, given: Readonly<Record<string, string>>, isOpen: boolean) {
+  constructor(store: IdentityStore, given: Readonly<Record<string, string>>, isOpen: boolean) {
     [this.store, this.given, this.isOpen] = [store, given, isOpen];
   }
 

@@ -25,23 +25,58 @@ interface Owner {
   readonly isRestoring?: boolean;
 }
 
-export class DataFolder {
-  readonly disk: LogDisk;
-  readonly chunks: ChunkFolder;
-  private readonly folder: string;
-  private readonly unlock: () => Promise<void>;
+/** A server's identity, which calls `write` before each change takes effect. */
+export class IdentityStore {
   private known: Identity;
-  /** The name of the identity's file. */
-  private file: string;
+  private readonly write: (identity: Identity) => void;
 
-  constructor(folder: string, identity: Identity, disk: LogDisk, unlock: () => Promise<void>, file: string = FILE) {
-    [this.folder, this.known, this.disk, this.unlock, this.file] = [folder, identity, disk, unlock, file];
-    // Earlier releases would take a manifest of chunks for an empty snapshot.
-    this.chunks = new ChunkFolder(folder, () => this.raiseFormat());
+  constructor(identity: Identity, write: (identity: Identity) => void) {
+    [this.known, this.write] = [identity, write];
   }
 
   get identity(): Identity {
     return this.known;
+  }
+
+  /** Stores the folder ids of the servers that had none, and the cluster's id if it is greater. Returns whether anything was new. */
+  learn(folders: Readonly<Record<string, string>>, clusterId = ''): boolean {
+    const before = this.known;
+    this.change((known) => {
+      for (const [name, id] of Object.entries(folders)) if (name !== known.name) known.peers[name] ??= id;
+      if (clusterId > (known.clusterId ?? '')) known.clusterId = clusterId;
+    });
+    return this.known !== before;
+  }
+
+  /** Stores the address of a member. @param replaced the address in the options, if the new address overrides it */
+  list(name: string, listed: Listed, replaced?: string): void {
+    this.change((known) => {
+      known.addresses = { ...known.addresses, [name]: listed };
+      if (replaced === undefined) delete known.replaced?.[name];
+      else known.replaced = { ...known.replaced, [name]: replaced };
+    });
+  }
+
+  protected change(recipe: (known: Draft<Identity>) => void): void {
+    const identity = produce(this.known, recipe);
+    if (identity !== this.known) this.write(identity);
+    this.known = identity;
+  }
+}
+
+export class DataFolder extends IdentityStore {
+  readonly disk: LogDisk;
+  readonly chunks: ChunkFolder;
+  private readonly folder: string;
+  private readonly unlock: () => Promise<void>;
+  /** The name of the identity's file. */
+  private file: string;
+
+  constructor(folder: string, identity: Identity, disk: LogDisk, unlock: () => Promise<void>, file: string = FILE) {
+    super(identity, (changed) => writeIdentity(folder, changed, this.file));
+    [this.folder, this.disk, this.unlock, this.file] = [folder, disk, unlock, file];
+    // Earlier releases would take a manifest of chunks for an empty snapshot.
+    this.chunks = new ChunkFolder(folder, () => this.raiseFormat());
   }
 
   /** Records that this server has joined, so other servers may now rely on its promises. */
@@ -66,29 +101,10 @@ export class DataFolder {
 
   /** Raises the folder's format, so that earlier releases refuse to open it. */
   raiseFormat(): void {
-    if (this.known.format < FORMAT)
+    if (this.identity.format < FORMAT)
       this.change((known) => {
         known.format = FORMAT;
       });
-  }
-
-  /** Stores the folder ids of the servers that had none, and the cluster's id if it is greater. Returns whether anything was new. */
-  learn(folders: Readonly<Record<string, string>>, clusterId = ''): boolean {
-    const before = this.known;
-    this.change((known) => {
-      for (const [name, id] of Object.entries(folders)) if (name !== known.name) known.peers[name] ??= id;
-      if (clusterId > (known.clusterId ?? '')) known.clusterId = clusterId;
-    });
-    return this.known !== before;
-  }
-
-  /** Stores the address of a member. @param replaced the address in the options, if the new address overrides it */
-  list(name: string, listed: Listed, replaced?: string): void {
-    this.change((known) => {
-      known.addresses = { ...known.addresses, [name]: listed };
-      if (replaced === undefined) delete known.replaced?.[name];
-      else known.replaced = { ...known.replaced, [name]: replaced };
-    });
   }
 
   /** Closes the files and unlocks the folder. */
@@ -96,12 +112,6 @@ export class DataFolder {
     await this.chunks.close();
     await this.disk.closed();
     await this.unlock();
-  }
-
-  private change(recipe: (known: Draft<Identity>) => void): void {
-    const identity = produce(this.known, recipe);
-    if (identity !== this.known) writeIdentity(this.folder, identity, this.file);
-    this.known = identity;
   }
 }
 

@@ -1,18 +1,9 @@
 /** Real directories, which reach each other only at the addresses that they dial. */
 import { expect, it } from 'vitest';
-import { produce } from '../../../../src/core/index.ts';
 import { Directory } from '../../../../src/node/server/directory.ts';
-import { DataFolder } from '../../../../src/node/server/disk/data-folder.ts';
+import { IdentityStore } from '../../../../src/node/server/disk/data-folder.ts';
 import { type Random, randomOf } from '../../../../src/replica/random.ts';
 import { SEED } from '../../../seed.ts';
-
-/** A folder that stores its identity in memory. */
-function folderOf(name: string): DataFolder {
-  const identity = { format: 1, name, store: name, joined: true, agreed: { members: 'a,b,c' }, peers: {} };
-  const change = (recipe: () => void) => Object.assign(folder, { known: produce(folder.identity, recipe) });
-  const folder: DataFolder = Object.assign(Object.create(DataFolder.prototype), { known: identity, change });
-  return folder;
-}
 
 type Addresses = Readonly<Record<string, string>>;
 const FIRST: Addresses = { a: 'a:1', b: 'b:1', c: 'c:1' };
@@ -23,11 +14,11 @@ class Server {
   members: Addresses;
   directory: Directory;
   dials: Record<string, string> = {};
-  private readonly folder: DataFolder;
+  private readonly folder: IdentityStore;
 
   constructor(name: string, members: Addresses) {
     [this.name, this.address, this.members] = [name, `${name}:1`, members];
-    this.folder = folderOf(name);
+    this.folder = new IdentityStore({ format: 1, name, store: name, joined: true, agreed: { members: 'a,b,c' }, peers: {} }, () => {});
     this.directory = this.restart();
   }
 
