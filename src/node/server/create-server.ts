@@ -102,7 +102,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   ) {
     [this.settings, this.app, this.world, this.protocol, this.flush] = [settings, app, world, protocol, flush];
     const send = (to: string, envelope: Envelope): void => this.send(to, envelope);
-    const groups = (): readonly { readonly view: View; readonly value: V }[] => this.groups.map((g) => g.current());
+    const groups = (): readonly Group<V, O, R>[] => this.groups;
     const stored = records.find(([key]) => isFormatRecord(key))?.[1];
     this.versions = app.formats && new Versions({ formats: app.formats, settings, world, stored, groups, send });
     const positions = (): readonly Position[] => this.groups.map((g) => g.position());
@@ -464,6 +464,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     // Messages go out before entries are applied, because other servers wait for them.
     this.post();
     for (const g of this.groups) g.advance();
+    this.versions?.update();
     this.isReleasing = false;
     this.post();
     this.show();

@@ -1,9 +1,9 @@
 import { readRequest } from '../../client/index.ts';
 import { read } from '../../core/index.ts';
-import type { View } from '../../replica/contract/runnable.ts';
 import { membersOf } from '../../replica/elections.ts';
 import { parsed } from '../../replica/records.ts';
 import { type LogFormats, UnreadableError } from './application.ts';
+import { Census, type CensusGroup } from './census.ts';
 import type { Admission } from './gateway.ts';
 import type { FormatStatus, Settings } from './server.ts';
 import type { Envelope } from './world/envelope.ts';
@@ -13,7 +13,7 @@ import type { Change, Key, World } from './world/world.ts';
  * Keeps servers of different versions from getting commands that they cannot execute (docs/adr/0029-log-formats.md).
  *
  * - Every message announces the newest log format that its sender supports, and the newest one that the sender has enabled.
- * - A server enables a format once every member is known to support it, or another server has enabled it. That is durable and final.
+ * - A leader enables a format once a census shows that every member supports it, and the other servers follow. That is durable and final.
  * - A command is refused until its format is enabled.
  * - A server that is not known to support the enabled format gets no protocol messages, so it gets no entries.
  */
@@ -42,23 +42,30 @@ interface Parts<V, O> {
   readonly world: Pick<World, 'now' | 'upgraded'>;
   /** The record that is on the disk. */
   readonly stored: string | undefined;
-  readonly groups: () => readonly { readonly view: View; readonly value: V }[];
+  readonly groups: () => readonly (CensusGroup & { current(): { readonly value: V } })[];
   readonly send: (to: string, envelope: Envelope) => void;
 }
 
 export class Versions<V, O> {
   private readonly p: Parts<V, O>;
   private readonly peers: Map<string, Peer> = new Map();
+  /** The servers that were not heard since the last older member was upgraded or removed. They may have been rolled back before that. */
+  private unheard: Set<string> = new Set();
+  /** The oldest format among the members at the last update. */
+  private oldest = Number.POSITIVE_INFINITY;
+  private readonly census: Census;
   /** The client name of the probes. */
   private readonly client: string;
   private enabled = 1;
   private written: number;
   private refusesFrom = Number.POSITIVE_INFINITY;
-  private isUpgraded = false;
+  private awaitsSeal: boolean;
 
   /** @throws UnreadableError if the disk has a format that this version does not support */
   constructor(p: Parts<V, O>) {
     this.p = p;
+    this.census = new Census({ ...p, announcedBy: (servers) => this.announcedBy(servers) });
+    this.awaitsSeal = p.world.upgraded !== undefined;
     this.client = `${p.settings.gateway.client}.probe`;
     this.peers.set(p.settings.self, { supports: p.formats.latest, announces: true });
     const stored = p.stored === undefined ? 1 : read.index(read.peek(parsed(p.stored), 'enabled'));
@@ -68,7 +75,7 @@ export class Versions<V, O> {
   }
 
   /**
-   * Updates the sender's known version. Returns true if the envelope only answers a probe.
+   * Updates the sender's known version. Returns true if the envelope only answers a probe, or belongs to a census.
    * @throws UnreadableError if the sender has enabled a format that this version does not support
    */
   heard(from: string, envelope: Envelope): boolean {
@@ -82,7 +89,8 @@ export class Versions<V, O> {
     } else if (client === this.client) this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
     // A server that has stopped announcing was downgraded.
     else if (known?.announces !== false) this.peers.set(from, SILENT);
-    return client === this.client;
+    this.unheard.delete(from);
+    return client === this.client || this.census.heard(from, envelope);
   }
 
   /** The latest format that this server knows and the one that it has enabled. Every envelope carries them. */
@@ -102,17 +110,17 @@ export class Versions<V, O> {
   outgoing(to: string, envelopes: readonly Envelope[]): readonly Envelope[] {
     // The leader has the entries already, and may need this server's answers before it can answer a probe.
     const isWithheld = ({ kind, group }: Envelope): boolean =>
-      (kind === 'protocol' || kind === 'offer') && this.p.groups()[group]?.view.leader !== to;
+      (kind === 'protocol' || kind === 'offer') && this.p.groups()[group]?.loop.view.leader !== to;
     return this.supportOf(to) >= this.enabled ? envelopes : envelopes.filter((envelope) => !isWithheld(envelope));
   }
 
   /** Probes the servers whose version is unknown or too old, and enables the newest format that all members support. Call it at the start and with each heartbeat. */
   beat(): void {
-    const { settings, formats, send } = this.p;
-    for (const to of new Set([...settings.servers, ...this.members()]))
+    const { formats, send } = this.p;
+    for (const to of this.servers())
       if ((this.peers.get(to) ?? SILENT) === SILENT || this.supportOf(to) < this.enabled)
         send(to, { kind: 'request', group: 0, request: readRequest(this.client, 1, formats.probe) });
-    this.update();
+    this.followData();
   }
 
   /** Returns the record to write if the enabled format has changed. */
@@ -128,7 +136,7 @@ export class Versions<V, O> {
     const limit = (): number => (kind === 'read' ? this.supportOf(leader) : this.enabled);
     if (limit() >= formats.latest) return 'send';
     const format = formats.of(op);
-    if (format > limit()) this.update();
+    if (format > limit()) this.followData();
     if (format <= limit()) return 'send';
     const lacking = kind === 'read' ? [leader] : this.lacking(format);
     if (world.now() < this.refusesFrom || lacking.length === 0) return 'wait';
@@ -148,21 +156,46 @@ export class Versions<V, O> {
     return { supported: latest, enabled: this.enabled, lacking: this.lacking(latest) };
   }
 
-  private update(): void {
+  /** Takes the next step of an upgrade, if one is under way. Call it after each turn. */
+  update(): void {
     const { formats, settings, world } = this.p;
-    if (this.isUpgraded && this.enabled === formats.latest) return;
+    if (!this.awaitsSeal && this.enabled === formats.latest) return;
     const groups = this.p.groups();
-    // Releases without log formats may have written data of a later format, which every member must support anyway.
-    for (const { value } of groups) this.enable(formats.ofValue(value));
-    if (groups.some(({ view }) => view.leader !== undefined))
+    if (groups.some(({ loop }) => loop.view.leader !== undefined))
       this.refusesFrom = Math.min(this.refusesFrom, world.now() + GRACE * settings.election);
     const members = this.members();
     // A server that has not joined yet knows only the first members.
     if (!members.includes(settings.self) || this.refusesFrom === Number.POSITIVE_INFINITY) return;
-    this.enable(Math.min(...members.map((name) => this.supportOf(name))));
-    if (this.isUpgraded || !members.every((name) => this.peers.get(name)?.announces === true)) return;
-    this.isUpgraded = true;
-    world.upgraded?.();
+    // A member that announces nothing answers no census, and uses all its formats without asking.
+    if (members.some((name) => this.peers.get(name)?.announces === false)) this.enable(this.supportedBy(members));
+    const announced = this.announcedBy(members);
+    const confirmed = Math.min(announced, this.census.confirmed);
+    const leads = groups.some(({ loop }) => loop.view.role === 'leader');
+    if (leads) this.enable(confirmed);
+    if (this.awaitsSeal && confirmed > 0) {
+      this.awaitsSeal = false;
+      world.upgraded?.();
+    }
+    if ((leads && announced > this.enabled) || (this.awaitsSeal && announced > 0)) this.census.ask(this.servers());
+  }
+
+  /** Releases without log formats may have written data of a later format, which every member must support anyway. */
+  private followData(): void {
+    const { formats, groups } = this.p;
+    if (this.enabled < formats.latest) for (const group of groups()) this.enable(formats.ofValue(group.current().value));
+    this.update();
+  }
+
+  private announcedBy(servers: readonly string[]): number {
+    this.noticeUpgrade();
+    return servers.every((name) => this.peers.get(name)?.announces === true && !this.unheard.has(name)) ? this.supportedBy(servers) : 0;
+  }
+
+  private noticeUpgrade(): void {
+    const { settings, world } = this.p;
+    const oldest = this.supportedBy(this.members().filter((name) => this.peers.has(name) || world.now() >= this.refusesFrom));
+    if (oldest > this.oldest) this.unheard = new Set(this.members().filter((name) => name !== settings.self));
+    this.oldest = oldest;
   }
 
   private enable(format: number): void {
@@ -181,11 +214,19 @@ export class Versions<V, O> {
   }
 
   private members(): readonly string[] {
-    return [...new Set(this.p.groups().flatMap(({ view }) => membersOf(view)))];
+    return [...new Set(this.p.groups().flatMap(({ loop }) => membersOf(loop.view)))];
+  }
+
+  private servers(): ReadonlySet<string> {
+    return new Set([...this.p.settings.servers, ...this.members()]);
   }
 
   private lacking(format: number): readonly string[] {
-    return this.members().filter((name) => this.supportOf(name) < format);
+    return this.members().filter((name) => this.supportOf(name) < format || (format > this.enabled && this.unheard.has(name)));
+  }
+
+  private supportedBy(servers: readonly string[]): number {
+    return Math.min(...servers.map((name) => this.supportOf(name)));
   }
 
   private supportOf(server: string): number {

@@ -68,6 +68,8 @@ export interface RefusalEnvelope {
   readonly greeting?: unknown;
   /** The sender's digests (../digests/witness.ts). The envelope's group is `NO_GROUP`. */
   readonly digests?: unknown;
+  /** See `Census`. */
+  readonly census?: unknown;
 }
 
 /** A group that no server has. Every release ignores the envelopes of such a group. */
