@@ -3,7 +3,7 @@ import { UnreadableError } from '../server/application.ts';
 import { cloneJson, frozenCopy, isPlain } from '../server/json.ts';
 import { OptionError } from '../server/options.ts';
 import { messageOf } from '../server/world/errors.ts';
-import type { Box, Codec, Machine } from './machine.ts';
+import { type Box, type Codec, type Machine, reloaded } from './machine.ts';
 
 const CODECS = ['state', 'command', 'result'] as const;
 
@@ -84,10 +84,10 @@ export class Lineage<S, C> {
     return preview.state;
   }
 
-  /** `migrate` may change a state with a codec in place. */
-  private copied(box: Box<S>): Box<S> {
+  /** Passes a state through its codec, if it has one. `migrate` may change such a state in place. */
+  copied(box: Box<S>): Box<S> {
     const codec = this.at(box.version).codec?.state;
-    return codec === undefined ? box : { ...box, state: codec.decode(cloneJson(codec.encode(box.state))) };
+    return codec === undefined ? box : { ...box, state: reloaded(box.state, codec) };
   }
 
   private migrate(state: S, version: number): S {

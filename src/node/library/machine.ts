@@ -102,6 +102,11 @@ export function decoded<T>(data: unknown, codec: Codec<T> | undefined): T {
   return codec === undefined ? asGiven(data) : codec.decode(data);
 }
 
+/** The value as a snapshot would restore it. */
+export function reloaded<T>(value: T, codec: Codec<T>): T {
+  return codec.decode(cloneJson(codec.encode(value)));
+}
+
 /** Encodes a value as JSON data, and checks that decoding restores it. @param root the value's name in error paths */
 export function encoded<T>(value: T, codec: Codec<T> | undefined, root: string): Copied {
   if (codec === undefined) return jsonCopy(value, root);

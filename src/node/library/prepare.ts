@@ -1,12 +1,13 @@
 import { assert } from '../../core/index.ts';
 import type { EmbeddedApplication } from '../server/application.ts';
-import type { Digester } from '../server/digests/digester.ts';
-import { runAll } from '../server/world/steps.ts';
+import type { Digest, Digester } from '../server/digests/digester.ts';
+import { cloneJson, firstDifference } from '../server/json.ts';
+import { runAll, type Steps } from '../server/world/steps.ts';
 import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
 import { digestOf, mix } from './digest.ts';
 import { InvalidValueError } from './errors.ts';
 import { Lineage } from './lineage.ts';
-import { type Box, checkIgnoredWrites, executeBatch, type Machine, type Outcome, tooLong } from './machine.ts';
+import { type Box, type Codec, checkIgnoredWrites, executeBatch, type Machine, type Outcome, tooLong } from './machine.ts';
 import { initialText, loaded, loaderOf, saved } from './saving.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
@@ -46,7 +47,9 @@ function begun<S, C>(initial: string | null | undefined, lineage: Lineage<S, C>)
 /** Begins or migrates the state, if a batch's header asks for that. */
 function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): Box<S> {
   const { version, initial, floor = before.floor } = headerOf(batch);
-  const box = lineage.migrated(before.isLocal ? begun(initial, lineage) : before, version);
+  const old = before.isLocal ? begun(initial, lineage) : before;
+  // The next codec may not add the same defaults, so all members add them now.
+  const box = lineage.migrated((floor ?? 1) > (old.version ?? 1) ? lineage.copied(old) : old, version);
   if (box === before) return box;
   // See `Sender.open` for the empty batch whose initial state is newer than its header.
   return { ...box, floor: batch.length === 1 && box.version !== version ? box.version : floor };
@@ -69,6 +72,22 @@ function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeIn
   };
 }
 
+/** A member that has loaded a snapshot has the defaults that `decode` adds, and other members lack them. So both forms get a hash. */
+function* digestWith<S>(codec: Codec<S>, state: S): Steps<Digest> {
+  const data = codec.encode(state);
+  const own = yield* digestOf(data, 'encoded');
+  try {
+    const copy = codec.decode(cloneJson(data));
+    yield;
+    const { digest, cost } = yield* digestOf(codec.encode(copy), 'encoded');
+    const onlyAdds = digest !== own.digest && firstDifference(state, copy, 'state') === undefined;
+    return { digest: own.digest, cost: own.cost + 2 * cost, ...(onlyAdds && { reloaded: digest }) };
+  } catch {
+    // A snapshot reports a `decode` that fails.
+    return own;
+  }
+}
+
 function digesterOf<S, C>(lineage: Lineage<S, C>, warn: Warn): Digester<Box<S>, readonly Outcome[]> {
   return {
     isOn: lineage.at(lineage.latest).digests !== false,
@@ -87,7 +106,7 @@ function digesterOf<S, C>(lineage: Lineage<S, C>, warn: Warn): Digester<Box<S>, 
       const codec = lineage.at(version).codec?.state;
       if (codec === undefined) return yield* digestOf(state, 'frozen');
       try {
-        return yield* digestOf(codec.encode(state), 'encoded');
+        return yield* digestWith(codec, state);
       } catch {
         // A snapshot reports a codec that fails. Without a digest, the corrected codec raises no alarm.
         return undefined;

@@ -8,7 +8,7 @@ import { OptionError, settingsFor } from '../server/options.ts';
 import { Machines } from '../server/simulation/machines.ts';
 import type { World } from '../server/world/world.ts';
 import { InvalidValueError } from './errors.ts';
-import { type Apply, encoded, type Inferred, type Machine, type Next, type ResultOf } from './machine.ts';
+import { type Apply, encoded, type Inferred, type Machine, type Next, type ResultOf, reloaded } from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';
 import { prepare } from './prepare.ts';
 import { checkCommon, checkKeys } from './replicate.ts';
@@ -205,14 +205,21 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const placeOf = (member: Member<S, C, R>): string =>
       `${this.versionOf(member)} ${this.runs.get(member.name)?.server.status().groups[0]?.applied}`;
     for (const member of members) {
-      const { name, state } = members.find((other) => placeOf(other) === placeOf(member)) ?? member;
-      const path = anyDifference(state, member.state, 'state');
+      const first = members.find((other) => placeOf(other) === placeOf(member)) ?? member;
+      const path =
+        anyDifference(first.state, member.state, 'state') && anyDifference(this.withDefaults(first), this.withDefaults(member), 'state');
       if (path !== undefined)
         throw new Error(
-          `${name} and ${member.name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`,
+          `${first.name} and ${member.name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`,
           options,
         );
     }
+  }
+
+  /** The state with the defaults that its codec adds, which a member has only if it has loaded a snapshot. */
+  private withDefaults({ name, state }: Member<S, C, R>): S {
+    const codec = this.runs.get(name)?.machine.codec?.state;
+    return codec === undefined || encoded(state, codec, 'state').fault !== undefined ? state : reloaded(state, codec);
   }
 
   private boot(name: string, world: World): Host<S>['server'] {

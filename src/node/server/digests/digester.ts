@@ -3,6 +3,8 @@ import type { Steps } from '../world/steps.ts';
 /** A hash, and the number of values that were visited for it. */
 export interface Digest {
   readonly digest: number;
+  /** The hash that the state would have after it is saved and loaded, if that is different but equally right. */
+  readonly reloaded?: number;
   readonly cost: number;
 }
 

@@ -2,7 +2,7 @@ import type { Records } from '../../../replica/records.ts';
 import { runSlice, type Steps } from '../world/steps.ts';
 import type { Change, World } from '../world/world.ts';
 import { type Digester, DivergenceError } from './digester.ts';
-import { KINDS, type Kind, Track } from './track.ts';
+import { agree, KINDS, type Kind, type Sample, sampleOf, Track } from './track.ts';
 
 /**
  * Takes a server's digests, stores them, and compares them when a restart executes the same commands again (docs/adr/0042-digests-versions-and-restores.md).
@@ -57,7 +57,7 @@ export class Journal<V, R> {
   /** Call it after each entry. @param executed absent if the entry executed no operation @throws DivergenceError */
   *applied(position: number, value: V, executed: { readonly response: R } | undefined): Steps {
     if (this.isDiscarded) return;
-    if (executed !== undefined) this.record('outcome', position, yield* this.digester.outcome(executed.response, value));
+    if (executed !== undefined) this.record('outcome', [position, yield* this.digester.outcome(executed.response, value)]);
     if (this.isDue(position)) yield* this.takeState(position, value);
   }
 
@@ -116,16 +116,17 @@ export class Journal<V, R> {
   }
 
   private *digestState(position: number, value: V): Steps {
-    const { digest, cost = this.cost } = (yield* this.digester.state(value)) ?? {};
+    const { digest, reloaded, cost = this.cost } = (yield* this.digester.state(value)) ?? {};
     if (!this.isRegular(position)) this.saved = { amount: this.credit() - cost, at: this.world.now() };
     this.cost = cost;
-    if (digest !== undefined) this.record('state', position, digest);
+    if (digest !== undefined) this.record('state', sampleOf(position, digest, reloaded));
   }
 
-  private record(kind: Kind, position: number, digest: number): void {
+  private record(kind: Kind, sample: Sample): void {
+    const [position] = sample;
     const track = this.tracks[kind];
     if (this.isDiscarded) return;
-    if (position > track.last) track.append([position, digest]);
-    else if ((track.at(position) ?? digest) !== digest) throw new DivergenceError(`${describe(kind, position)} than before its restart`);
+    if (position > track.last) track.append(sample);
+    else if (!agree(track.at(position) ?? sample, sample)) throw new DivergenceError(`${describe(kind, position)} than before its restart`);
   }
 }

@@ -3,15 +3,24 @@ import { parsed, type Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 
 /** A digest, and the number of client entries that were applied when it was taken. That position means the same on every server. */
-export type Sample = readonly [position: number, digest: number];
+export type Sample = readonly [position: number, digest: number, reloaded?: number];
+
+/** Whether two samples of one position agree. See `Digest.reloaded`, which commit bb10dfab ignores. */
+export function agree([, a, reloadedA = a]: Sample, [, b, reloadedB = b]: Sample): boolean {
+  return a === b || reloadedA === reloadedB;
+}
+
+export function sampleOf(position: number, digest: number, reloaded: number | undefined): Sample {
+  return reloaded === undefined ? [position, digest] : [position, digest, reloaded];
+}
 
 /** A digest covers the outcome of one operation, or the whole state. */
 export const KINDS = ['outcome', 'state'] as const;
 export type Kind = (typeof KINDS)[number];
 
 export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample | undefined => {
-  const [position, digest] = read.list(read.index)(x) ?? [];
-  return position === undefined || digest === undefined ? undefined : [position, digest];
+  const [position, digest, reloaded] = read.list(read.index)(x) ?? [];
+  return position === undefined || digest === undefined ? undefined : sampleOf(position, digest, reloaded);
 });
 
 /** The index of the first record with digests. Earlier releases ignore these records. */
@@ -44,9 +53,9 @@ export class Track {
     return this.samples.at(-1)?.[0] ?? 0;
   }
 
-  at(position: number): number | undefined {
+  at(position: number): Sample | undefined {
     const sample = this.samples[this.countBefore(position)];
-    return sample?.[0] === position ? sample[1] : undefined;
+    return sample?.[0] === position ? sample : undefined;
   }
 
   after(position: number, limit: number): readonly Sample[] {

@@ -1,5 +1,5 @@
 import { read } from '../../../core/index.ts';
-import { KINDS, type Kind, readSamples, type Sample, type Track } from './track.ts';
+import { agree, KINDS, type Kind, readSamples, type Sample, type Track } from './track.ts';
 
 /** The digests of one kind in a statement. */
 interface Part {
@@ -73,11 +73,12 @@ export class Witness {
   private compareKind(kind: Kind, track: Track): void {
     const samples = this.statement?.[kind].samples ?? [];
     for (let sample = samples[this.next[kind]]; sample !== undefined && sample[0] <= track.last; sample = samples[++this.next[kind]]) {
-      const [position, digest] = sample;
+      const [position] = sample;
       const own = track.at(position);
       this.compared[kind] = Math.max(this.compared[kind], position);
-      if (own === digest) this.agreed[kind] = Math.max(this.agreed[kind], position);
-      else if (own !== undefined) this.difference ??= { kind, position };
+      if (own === undefined) continue;
+      if (agree(own, sample)) this.agreed[kind] = Math.max(this.agreed[kind], position);
+      else this.difference ??= { kind, position };
     }
   }
 }

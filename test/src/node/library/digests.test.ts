@@ -54,6 +54,44 @@ describe('after a restart', () => {
   });
 });
 
+describe('with a codec that adds defaults', () => {
+  type Items = readonly { readonly id: number; readonly size?: number }[];
+  const state = { encode: (items: Items) => items, decode: (items: Items): Items => items.map((item) => ({ size: 1, ...item })) };
+  const listing = { initial: [] as Items, apply: (items: Items, id: number) => ({ state: [...items, { id }] }), codec: { state } };
+
+  /** Only member a loads a snapshot, and so only its first item has a size. */
+  async function mixed(machine: typeof listing) {
+    const cluster = createTestCluster(machine);
+    await cluster.member('a').submit(1);
+    await cluster.member('a').snapshot();
+    await cluster.advance(500);
+    restart(cluster, 'a');
+    await cluster.member('b').submit(2);
+    await cluster.advance(1000);
+    return cluster;
+  }
+
+  it('a member that has loaded a snapshot agrees with its earlier run and with the other members', async () => {
+    const cluster = await mixed(listing);
+    expect(await answersOf(cluster, ['a', 'b'])).toEqual([
+      [{ id: 1, size: 1 }, { id: 2 }],
+      [{ id: 1 }, { id: 2 }],
+    ]);
+    expect(await cluster.settle()).toHaveLength(2);
+  });
+
+  it('all members have the defaults after a migration to a version without that codec', async () => {
+    const cluster = (await mixed(listing)).deploy({ ...listing, codec: {}, version: 2, previous: listing });
+    restart(cluster, ...NAMES);
+    expect(await cluster.settle()).toEqual([1, 2].map((id) => ({ id, size: 1 })));
+  });
+
+  it('a member still stops if apply() depends on whether a default is present', async () => {
+    const cluster = await mixed({ ...listing, apply: (items, id) => listing.apply(items, id + (items[0]?.size ?? 0)) });
+    expect(await answerOf(cluster.member('a'))).toBe(STOPPED);
+  });
+});
+
 it.each(PROTOCOLS)('a %s leader stops itself if its apply() computes a different state than both followers', async (protocol) => {
   const cluster = createTestCluster({ ...deviant, protocol });
   restart(cluster.deploy(sum), 'b', 'c');
