@@ -160,6 +160,9 @@ LoseQuorumKeepsLease(i, heard) ==
     /\ LoseQuorum(i, heard)
     /\ UNCHANGED leaseVars
 
+\* A leader keeps its lease when it changes the voters. Replaces EndLease.
+ChangeKeepsLease(i) == UNCHANGED leaseVars
+
 \* A countdown goes below zero. Replaces After.
 BelowZero(left, while) == left - while
 =============================================================================

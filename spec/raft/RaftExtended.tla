@@ -290,15 +290,15 @@ XTakeSnapshot(i) == TakeSnapshot(i) /\ Rest
 XHandleInstallSnapshotRequest(i, j) == HandleInstallSnapshotRequest(i, j) /\ Rest
 XHandleInstallSnapshotResponse(i, j) == HandleInstallSnapshotResponse(i, j) /\ Rest
 XAddLearner(i, j) == AddLearner(i, j) /\ Rest
-XAddServer(i, j) == AddServer(i, j) /\ Rest
-XRemoveServer(i, j) == RemoveServer(i, j) /\ Rest
+XAddServer(i, j) == AddServer(i, j) /\ EndLease(i) /\ Upkeep
+XRemoveServer(i, j) == RemoveServer(i, j) /\ EndLease(i) /\ Upkeep
 XRetire(i) == Either(TimedRetire(i), Retire(i)) /\ Upkeep
 XTransferLeadership(i, j) == TransferLeadership(i, j) /\ Rest
 XSendTimeoutNow(i, j) == Either(TimedSendTimeoutNow(i, j), SendTimeoutNow(i, j)) /\ Upkeep
 XAbortTransfer(i) == AbortTransfer(i) /\ Rest
 XHandleTimeoutNowRequest(i, j) == Either(TimedHandleTimeoutNowRequest(i, j), HandleTimeoutNowRequest(i, j)) /\ Upkeep
-XChangeVoters(i, voters) == ChangeVoters(i, voters) /\ Rest
-XLeaveJoint(i) == LeaveJoint(i) /\ Rest
+XChangeVoters(i, voters) == ChangeVoters(i, voters) /\ EndLease(i) /\ Upkeep
+XLeaveJoint(i) == LeaveJoint(i) /\ EndLease(i) /\ Upkeep
 XLoseQuorum(i, heard) == Either(TimedLoseQuorum(i, heard), LoseQuorum(i, heard)) /\ Upkeep
 XLeaseRead(i, r) == LeaseRead(i, r) /\ Upkeep
 XElapse(d) == Leases /\ Elapse(d) /\ Upkeep

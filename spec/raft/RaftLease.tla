@@ -39,10 +39,14 @@ VARIABLES
 leaseVars == <<promise, lease, permitted>>
 timedVars == <<vars, leaseVars>>
 
+\* Each server chooses its own times. A configuration may override these with shorter times for some servers.
+TimeoutOf == [i \in Server |-> ElectionTimeout]
+LeaseTimeOf == [i \in Server |-> LeaseTime]
+
 \* The drift of the clocks is bounded, and a lease is shorter than an election timeout by that much.
 ASSUME DriftAssumption ==
     /\ Slowest \in Nat /\ Fastest \in Nat /\ Slowest <= Fastest
-    /\ LeaseTime * Fastest <= ElectionTimeout * Slowest
+    /\ \A i \in Server : LeaseTimeOf[i] * Fastest <= TimeoutOf[i] * Slowest
 
 -----------------------------------------------------------------------------
 
@@ -93,13 +97,13 @@ TimedHandleRequestVoteRequest(i, j) ==
 \* Each request from the leader renews the follower's promise. A server without leases makes no promise, and its replies show that.
 TimedHandleAppendEntriesRequest(i, j) ==
     /\ HandleAppendEntriesRequest(i, j)
-    /\ promise' = [promise EXCEPT ![i] = IF leaderId'[i] = j /\ i \in Promising THEN ElectionTimeout ELSE @]
+    /\ promise' = [promise EXCEPT ![i] = IF leaderId'[i] = j /\ i \in Promising THEN TimeoutOf[i] ELSE @]
     /\ UNCHANGED <<lease, permitted>>
 
 \* Promises are not durable, so a server that restarts assumes that it has just made one.
 TimedRestart(i) ==
     /\ Restart(i)
-    /\ promise' = [promise EXCEPT ![i] = IF i \in Promising THEN ElectionTimeout ELSE 0]
+    /\ promise' = [promise EXCEPT ![i] = IF i \in Promising THEN TimeoutOf[i] ELSE 0]
     /\ lease' = [lease EXCEPT ![i] = NoLease]
     /\ UNCHANGED permitted
 
@@ -109,13 +113,13 @@ TimedRestart(i) ==
 \* A lease counts from the start of the round, because every promise that confirms it is made later.
 TimedStartReadRound(i) ==
     /\ StartReadRound(i)
-    /\ lease' = [lease EXCEPT ![i].claim = IF lease[i].yielded THEN 0 ELSE LeaseTime]
+    /\ lease' = [lease EXCEPT ![i].claim = IF lease[i].yielded THEN 0 ELSE LeaseTimeOf[i]]
     /\ UNCHANGED <<promise, permitted>>
 
-\* A reply without a promise confirms the reads, but the round gives leader i no lease.
+\* A reply without a long enough promise confirms the reads, but the round gives leader i no lease.
 TimedHandleAppendEntriesResponse(i, j) ==
     /\ HandleAppendEntriesResponse(i, j)
-    /\ lease' = [lease EXCEPT ![i].claim = IF j \in Promising THEN @ ELSE 0]
+    /\ lease' = [lease EXCEPT ![i].claim = IF j \in Promising /\ TimeoutOf[j] >= TimeoutOf[i] THEN @ ELSE 0]
     /\ UNCHANGED <<promise, permitted>>
 
 \* A majority has confirmed the round and promised not to vote, so the claim becomes the lease.
@@ -132,6 +136,20 @@ LeaseRead(i, r) ==
     /\ Send(ReadResponse(r, lastApplied[i]))
     /\ asked' = [asked EXCEPT ![r] = Len(committed)]
     /\ UNCHANGED <<durableVars, electionVars, commitIndex, machineVars, leaderVars, elections, committed, leaseVars>>
+
+\* Leader i needs a new round for its next lease.
+EndLease(i) ==
+    /\ lease' = [lease EXCEPT ![i].left = 0, ![i].claim = 0]
+    /\ UNCHANGED <<promise, permitted>>
+
+\* A leader that changes the voters gives up its lease, because the new voters may have promised nothing. It may get the next lease
+\* before the change is committed, because a quorum of the new configuration overlaps every quorum of the previous one.
+TimedReconfigure(i) ==
+    /\ \/ \E j \in Server : AddServer(i, j)
+       \/ \E j \in Server : RemoveServer(i, j)
+       \/ \E voters \in NewVoters : ChangeVoters(i, voters)
+       \/ LeaveJoint(i)
+    /\ EndLease(i)
 
 \* A leader that sends TimeoutNow gives up leases for the rest of its term, because the message may still arrive after the leader has
 \* aborted the transfer.
@@ -182,12 +200,8 @@ Untimed ==
        \/ \E i, j \in Server : HandleInstallSnapshotRequest(i, j)
        \/ \E i, j \in Server : HandleInstallSnapshotResponse(i, j)
        \/ \E i, j \in Server : AddLearner(i, j)
-       \/ \E i, j \in Server : AddServer(i, j)
-       \/ \E i, j \in Server : RemoveServer(i, j)
        \/ \E i, j \in Server : TransferLeadership(i, j)
        \/ \E i \in Server : AbortTransfer(i)
-       \/ \E i \in Server, voters \in NewVoters : ChangeVoters(i, voters)
-       \/ \E i \in Server : LeaveJoint(i)
     /\ UNCHANGED leaseVars
 
 TimedNext ==
@@ -200,6 +214,7 @@ TimedNext ==
     \/ \E i \in Server : TimedStartReadRound(i)
     \/ \E i \in Server : TimedAnswerReads(i)
     \/ \E i \in Server, r \in Read : LeaseRead(i, r)
+    \/ \E i \in Server : TimedReconfigure(i)
     \/ \E i \in Server : TimedRetire(i)
     \/ \E i, j \in Server : TimedSendTimeoutNow(i, j)
     \/ \E i, j \in Server : TimedHandleTimeoutNowRequest(i, j)
@@ -222,11 +237,14 @@ TimedTypeOK ==
 \* As long as a lease lasts, nobody has been elected in a later term.
 LeaseIsAlone == \A i \in Server : lease[i].left > 0 => \A e \in elections : e.term <= currentTerm[i]
 
+\* As long as a lease lasts, its leader and the servers whose promises still run are a quorum of the leader's latest configuration.
+LeaseHasQuorum == \A i \in Server : lease[i].left > 0 => Decides({i} \cup {j \in Server : promise[j] > 0}, Config(i))
+
 \* Only a leader has a lease.
 OnlyLeadersHaveLeases == \A i \in Server : state[i] # "Leader" => lease[i] = NoLease
 
 \* Every successful reply to a leader is a fresh promise. That holds for learners too, because the leader may already count one as a voter.
 RepliesArePromises ==
     [][\A m \in msgs' \ msgs :
-        m.type = "AppendEntriesResponse" /\ m.success /\ m.from \in Promising => promise'[m.from] = ElectionTimeout]_msgs
+        m.type = "AppendEntriesResponse" /\ m.success /\ m.from \in Promising => promise'[m.from] = TimeoutOf[m.from]]_msgs
 =============================================================================

@@ -28,6 +28,7 @@ TimedStep(i, line) ==
       [] named = "AnswerReads" -> TimedAnswerReads(i)
       [] named = "LeaseRead" -> LeaseRead(i, line.r)
       [] named = "LoseQuorum" -> TimedLoseQuorum(i, SetOf(line.heard))
+      [] named \in {"AddServer", "RemoveServer", "ChangeVoters", "LeaveJoint"} -> RaftStep(i, line) /\ EndLease(i)
       [] named = "Retire" -> TimedRetire(i)
       [] named = "SendTimeoutNow" -> TimedSendTimeoutNow(i, line.j)
       [] named = "HandleTimeoutNowRequest" -> TimedHandleTimeoutNowRequest(i, line.j)

@@ -143,6 +143,11 @@ export function LeaseRead(s: RaftState, r: string): RaftOutcome {
   return { state: s, send: [readResponse(r, s.lastApplied)] };
 }
 
+/** RaftLease!TimedReconfigure. A leader that changes the voters gives up its lease, because the new voters may have promised nothing. */
+export function TimedReconfigure(change: RaftOutcome): RaftOutcome {
+  return change?.state.lease === undefined ? change : withLease(change, { left: 0, claim: 0 });
+}
+
 /**
  * RaftLease!TimedSendTimeoutNow. A leader that sends TimeoutNow gives up leases for the rest of its term, because the message may still
  * arrive after the leader has aborted the transfer.

@@ -61,8 +61,8 @@ function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Raf
     .when(is('HandleInstallSnapshotRequest'), ({ m }) => actions.HandleInstallSnapshotRequest(i, s, m))
     .when(is('HandleInstallSnapshotResponse'), ({ m }) => actions.HandleInstallSnapshotResponse(s, m))
     .when(is('AddLearner'), ({ j }) => actions.AddLearner(c, s, j))
-    .when(is('AddServer'), ({ j }) => actions.AddServer(c, s, j))
-    .when(is('RemoveServer'), ({ j }) => actions.RemoveServer(c, s, j))
+    .when(is('AddServer'), ({ j }) => timed.TimedReconfigure(actions.AddServer(c, s, j)))
+    .when(is('RemoveServer'), ({ j }) => timed.TimedReconfigure(actions.RemoveServer(c, s, j)))
     .when(is('Retire'), () => (leases ? timed.TimedRetire(c, i, s) : actions.Retire(c, i, s)))
     .when(is('TransferLeadership'), ({ j }) => actions.TransferLeadership(c, i, s, j))
     .when(is('SendTimeoutNow'), ({ j }) => (leases ? timed.TimedSendTimeoutNow(i, s, j) : actions.SendTimeoutNow(i, s, j)))
@@ -70,8 +70,8 @@ function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Raf
     .when(is('HandleTimeoutNowRequest'), ({ m }) =>
       leases ? timed.TimedHandleTimeoutNowRequest(c, i, s, m) : actions.HandleTimeoutNowRequest(c, i, s, m),
     )
-    .when(is('ChangeVoters'), ({ voters }) => actions.ChangeVoters(c, s, voters))
-    .when(is('LeaveJoint'), () => actions.LeaveJoint(s))
+    .when(is('ChangeVoters'), ({ voters }) => timed.TimedReconfigure(actions.ChangeVoters(c, s, voters)))
+    .when(is('LeaveJoint'), () => timed.TimedReconfigure(actions.LeaveJoint(s)))
     .when(is('LoseQuorum'), ({ heard }) => (leases ? timed.TimedLoseQuorum(c, i, s, heard) : actions.LoseQuorum(c, i, s, heard)))
     .when(is('LeaseRead'), ({ r }) => timed.LeaseRead(s, r))
     .when(is('Elapse'), ({ d }) => timed.Elapse(s, d))

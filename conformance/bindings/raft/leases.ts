@@ -51,11 +51,14 @@ const TIMED = [
   'LoseQuorum',
 ] as const;
 
-type Name = `Timed${(typeof TIMED)[number]}` | 'LeaseRead' | 'Untimed';
+const VOTER_CHANGES: readonly RaftLeaseAction['type'][] = ['AddServer', 'RemoveServer', 'ChangeVoters', 'LeaveJoint'];
+
+type Name = `Timed${(typeof TIMED)[number]}` | 'TimedReconfigure' | 'LeaseRead' | 'Untimed';
 
 /** The name of an action in RaftLease.tla. */
 function nameOf({ type }: RaftLeaseAction): Name {
   if (type === 'LeaseRead') return type;
+  if (VOTER_CHANGES.includes(type)) return 'TimedReconfigure';
   const timed = TIMED.find((name) => name === type);
   return timed === undefined ? 'Untimed' : `Timed${timed}`;
 }
@@ -126,6 +129,7 @@ function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
     TimedStartReadRound: step,
     TimedAnswerReads: step,
     LeaseRead: step,
+    TimedReconfigure: ({ type: name, action }) => [{ name, parameters: specStep(action).parameters.slice(0, 1) }],
     TimedRetire: step,
     TimedSendTimeoutNow: step,
     TimedHandleTimeoutNowRequest: step,
