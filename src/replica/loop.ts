@@ -8,6 +8,7 @@ import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
 import { Mail } from './mail.ts';
 import { isMember, Outsiders } from './outsiders.ts';
 import { decodePoll, Poll, type PollMessage } from './poll.ts';
+import { EarlierPromise } from './promises.ts';
 import { Readers } from './readers.ts';
 import type { Change } from './records.ts';
 import type { Handled, Outgoing, Replica } from './replica.ts';
@@ -88,6 +89,7 @@ export class Loop<T> {
   private readonly flow: Flow;
   private readonly timers: Timers;
   private readonly leaseClock: LeaseClock;
+  private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
   private readonly poll: Poll = new Poll();
   private readonly readers: Readers<Reader<T>> = new Readers();
@@ -113,6 +115,7 @@ export class Loop<T> {
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
     this.leaseClock = new LeaseClock(timing, clock);
+    this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
       () => this.current,
@@ -322,7 +325,8 @@ export class Loop<T> {
     const { snapshot, apply } = applies ? this.committed() : { snapshot: undefined, apply: [] };
     const reads = this.dueReads();
     const { sendNow, sendAfterWrite } = this.messages();
-    return { sendNow, write: this.replica.changes(), sendAfterWrite, snapshot, apply, reads, refusedReads };
+    const write = this.replica.changes().concat(this.earlierPromise.changes());
+    return { sendNow, write, sendAfterWrite, snapshot, apply, reads, refusedReads };
   }
 
   /** The write of the last turn is durable. */
@@ -360,6 +364,7 @@ export class Loop<T> {
       if (limits.expected !== undefined && replica.terms(event.m).election !== undefined) this.early.set(event.from, event);
       return;
     }
+    if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
     const isSame = replica.value(commit) === value;
@@ -370,7 +375,7 @@ export class Loop<T> {
   }
 
   private get mayCampaign(): boolean {
-    return this.limits.takesPart && this.limits.mayCampaign;
+    return this.limits.takesPart && this.limits.mayCampaign && !this.earlierPromise.isRunning;
   }
 
   /** Forgets a silent leader, so that the replica supports the first candidate. The timeout's messages are discarded. */

@@ -14,6 +14,7 @@ import type {
   Weight,
 } from './contract/runnable.ts';
 import { whyNoName } from './names.ts';
+import { type StoredPromise, storedPromise } from './promises.ts';
 import { type Change, difference, Pieces, type Records, recordsOf, storedOf } from './records.ts';
 import type { Tracer } from './trace/tracer.ts';
 
@@ -62,6 +63,7 @@ export interface Replica {
    * specification, which knows all servers from the start and may lose their messages.
    */
   meet(server: string): void;
+  readonly storedPromise: StoredPromise;
   readonly hasSnapshots: boolean;
   /** See `Runnable.snapshotPath`. */
   readonly snapshotPath: readonly string[] | undefined;
@@ -114,6 +116,7 @@ export interface ReplicaParts<C, S, M, I extends Tagged, D> {
 }
 
 class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
+  readonly storedPromise: StoredPromise;
   readonly hasPreVote: boolean;
   readonly hasSnapshots: boolean;
   readonly snapshotPath: readonly string[] | undefined;
@@ -144,6 +147,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     // The replica's own objects are used, because `difference` compares by identity. `meta` is the stored one, because a restart may change it.
     this.onDisk = stored && { ...own, meta: stored.meta };
     this.viewed = { state, view: runnable.view(config, self, state) };
+    this.storedPromise = storedPromise(group, records);
     this.hasPreVote = runnable.hasPreVote === true;
     this.hasSnapshots = own.machine !== undefined;
     this.snapshotPath = runnable.snapshotPath;

@@ -108,6 +108,30 @@ describe('a server that restarts', () => {
   });
 });
 
+describe('a server that restarts with other settings', () => {
+  it.each([true, false])('keeps its longer promise, and then takes part in elections (leaseReads: %s)', (leaseReads) => {
+    let own: Partial<Settings> = { leaseReads: true, election: 5000 };
+    const cluster = threeServers(raft, {}, () => own);
+    cluster.run(10_000);
+    const leader = cluster.leader() ?? '';
+    const others = ['n1', 'n2', 'n3'].filter((name) => name !== leader);
+    const roles = () => others.map((name) => cluster.servers.get(name)?.status().groups[0]?.role);
+    cluster.cut.add(leader);
+    own = { leaseReads, election: ELECTION };
+    for (const name of others) {
+      cluster.crash(name);
+      cluster.boot(name);
+    }
+    cluster.run(2500);
+    const asked = ask(cluster, leader, READ);
+    cluster.run(5);
+    expect(asked.result?.type).toBe('done');
+    expect(roles()).toEqual(['follower', 'follower']);
+    cluster.run(3500);
+    expect(roles()).toContain('leader');
+  });
+});
+
 describe('a cluster in which only some servers enable leases', () => {
   /** Whether a partitioned leader answers a read when `count` servers, including the leader, enable leases. */
   const readsAlone = (count: number): boolean => {
