@@ -5,7 +5,7 @@
 (* also lists the changed variables, which must match TraceSeen.           *)
 (* docs/trace-log.md describes the format.                                 *)
 (***************************************************************************)
-EXTENDS Raft, TLC
+EXTENDS RaftRejoin, TLC
 
 CONSTANT
     Header    \* the servers' constants, from the first line of their logs
@@ -95,6 +95,7 @@ RaftStep(i, line) ==
       [] named = "HandleInstallSnapshotRequest" -> HandleInstallSnapshotRequest(i, line.j)
       [] named = "HandleInstallSnapshotResponse" -> HandleInstallSnapshotResponse(i, line.j)
       [] named = "AddLearner" -> AddLearner(i, line.j)
+      [] named = "ForgetProgress" -> ForgetProgress(i, line.j)
       [] named = "AddServer" -> AddServer(i, line.j)
       [] named = "RemoveServer" -> RemoveServer(i, line.j)
       [] named = "ChangeVoters" -> ChangeVoters(i, SetOf(line.voters))

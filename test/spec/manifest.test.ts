@@ -26,6 +26,7 @@ const PARENTS: Readonly<Record<string, readonly string[]>> = {
   MCRaftEtcd: ['MCRaft'],
   // `moduleOf` shortens MCServerSnapshots to this name.
   MCServer: ['MCSnapshotFiles'],
+  MCRaftRejoin: ['MCRaft'],
   MCRaftRollback: ['MCRaft'],
   MCRaftExtended: ['MCRaft', 'MCRaftLease'],
   MCPullRaftInitialSync: ['MCPullRaft'],

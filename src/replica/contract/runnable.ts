@@ -11,7 +11,8 @@ export type ReplicaEvent<M> =
   /** `entries` limits how many entries a `HeartbeatTimeout` sends to each follower (see `Runnable.followers`). Unlisted followers are sent nothing. */
   | { readonly type: 'ElectionTimeout' | 'HeartbeatTimeout'; readonly entries?: Readonly<Record<string, number>> }
   /** `machine` is the serialized state machine for `TakeSnapshot`. */
-  | { readonly type: 'TakeSnapshot' | 'AbortTransfer'; readonly machine?: readonly string[] }
+  | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
+  | { readonly type: 'AbortTransfer' }
   | { readonly type: 'ClientRequest'; readonly v: string }
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer'; readonly j: string }

@@ -1,6 +1,5 @@
-import { match } from 'ts-pattern';
 import { except, none, read } from '../../core/index.ts';
-import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
+import { type MemberChange, notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,
   ConfigOf,
@@ -23,6 +22,7 @@ import { Id, LastTerm, NoPosition } from '../../pull-raft/log.ts';
 import { sharedDurable } from '../../pull-raft/protocol.ts';
 import { nextMembers } from '../../pull-raft/step.ts';
 import type { Recoverable, Role, Runnable, View } from '../contract/runnable.ts';
+import { stepWithRejoins, unconfirmedVoter } from './pull-raft-rejoin.ts';
 
 /** Adapts src/pull-raft/step.ts to the replica loop. */
 
@@ -76,6 +76,11 @@ function whyNoTransfer(c: PullRaftConfig, self: string, s: RunningMember, j: str
   return whyNoSuccessor(self, ConfigOf(c, s).voters, j) ?? notCaughtUp(j, { has: s.lastPosition[j]?.index ?? 0, needs: LastIndex(s) });
 }
 
+function whyNoChange(c: PullRaftConfig, self: string, s: RunningMember, change: MemberChange): string {
+  const unconfirmed = unconfirmedVoter(s, change);
+  return whyRefused(c, self, s, change) ?? (unconfirmed === undefined ? 'it makes no sense' : notCaughtUp(unconfirmed));
+}
+
 /** The current members. During a change, these are the requested members, and `outgoing` lists the current voters. */
 function membersIn(c: PullRaftConfig, s: RunningMember): Pick<View, 'voters' | 'learners' | 'outgoing'> {
   const { voters, learners } = ConfigOf(c, s);
@@ -125,25 +130,18 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
   restart: runningProtocol.restart,
   durable: sharedDurable,
   act: runningProtocol.step,
-  step: (c, i, s, event) =>
-    match(event)
-      .with({ type: 'Receive' }, { type: 'ClientRequest' }, { type: 'ClientRead' }, (e) => step(c, i, s, e))
-      .with({ type: 'ElectionTimeout' }, { type: 'HeartbeatTimeout' }, { type: 'TransferLeadership' }, (e) => step(c, i, s, e))
-      .with({ type: 'AddLearner' }, { type: 'AddServer' }, { type: 'RemoveServer' }, (e) => step(c, i, s, e))
-      .with({ type: 'TakeSnapshot' }, ({ machine }) => step(c, i, s, { type: 'TakeSnapshot', ...(machine && { machine }) }))
-      // A handover takes one step, so there is never one to abort.
-      .with({ type: 'AbortTransfer' }, () => ({ state: s, send: [], taken: [] }))
-      .exhaustive(),
+  // A handover takes one step, so there is never one to abort.
+  step: (c, i, s, event) => (event.type === 'AbortTransfer' ? { state: s, send: [], taken: [] } : stepWithRejoins(c, i, s, event)),
   checkQuorum: (c, i, s, heard) => step(c, i, s, { type: 'QuorumTimeout', heard }),
   newVoters: {
-    step: step,
+    step: stepWithRejoins,
     stages,
-    whyRefused: (s, change, c, self) => whyRefused(c, self, s, change) ?? 'it makes no sense',
+    whyRefused: (s, change, c, self) => whyNoChange(c, self, s, change),
   },
   whyRefused: (self, s, event, c) => {
     if (!('j' in event)) return 'it makes no sense';
     const { type, j } = event;
-    return (type === 'TransferLeadership' ? whyNoTransfer(c, self, s, j) : whyRefused(c, self, s, { type, j })) ?? 'it makes no sense';
+    return type === 'TransferLeadership' ? whyNoTransfer(c, self, s, j) : whyNoChange(c, self, s, { type, j });
   },
   whyUnsettled: whyNotNow,
   decode,

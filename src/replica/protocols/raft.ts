@@ -1,7 +1,8 @@
 /** Raft as a replica runs it: src/raft/step.ts with PreVote, CheckQuorum, pipelining, and the no-op that reads and membership changes need. */
-import { assert, except, read } from '../../core/index.ts';
+import { assert, except, read, type Taken } from '../../core/index.ts';
 import { changeMembers, notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
+  type AppendEntriesResponse,
   Base,
   Config,
   ConfigIsCommitted,
@@ -20,9 +21,9 @@ import {
   type RaftEvent,
   type RaftInput,
   type RaftMessage,
+  type RaftOutcome,
   type RaftState,
   step,
-  type Taken,
 } from '../../raft/index.ts';
 import { matchIndexOf, nextIndexOf } from '../../raft/log.ts';
 import { sharedDurable } from '../../raft/protocol.ts';
@@ -31,6 +32,9 @@ import type { NewVoters, Recoverable, ReplicaEvent, Role, Runnable } from '../co
 /** The largest number of entries in one message. Each entry is a batch of commands. */
 export const MAX_ENTRIES = 64;
 
+/** The actions of Raft.tla and its extensions, and the one of RaftRejoin.tla. */
+export type ReplicaInput = RaftInput | { readonly type: 'ForgetProgress'; readonly m: AppendEntriesResponse };
+
 function roleOf(self: string, s: RaftState): Role {
   if (s.state === 'Leader') return 'leader';
   if (s.state !== 'Follower') return 'candidate';
@@ -38,12 +42,12 @@ function roleOf(self: string, s: RaftState): Role {
 }
 
 /** Section 5.2: the election timer restarts when a server hears from its leader, grants a vote, or runs for election. */
-function restartsTimer(before: RaftState, after: RaftState, taken: readonly RaftInput[]): boolean {
+function restartsTimer(before: RaftState, after: RaftState, taken: readonly ReplicaInput[]): boolean {
   const votes = after.votedFor !== undefined && (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
   return votes || taken.some((input) => input.type === 'Timeout' || isFromLeader(after, input));
 }
 
-function isFromLeader(s: RaftState, input: RaftInput): boolean {
+function isFromLeader(s: RaftState, input: ReplicaInput): boolean {
   const isRequest = input.type === 'HandleAppendEntriesRequest' || input.type === 'HandleInstallSnapshotRequest';
   return isRequest && input.m.term === s.currentTerm;
 }
@@ -75,9 +79,22 @@ function checkState(self: string, s: RaftState): void {
   assert(s.state === 'Leader' || s.transferee === undefined, 'StateHasItsOwn: only a leader hands over');
 }
 
-function checkedStep(c: RaftConfig, self: string, s: RaftState, event: RaftEvent): Taken {
+/** RaftRejoin!ForgetProgress. A learner rejects an entry that it has acknowledged, so it may have been added again with an empty disk. */
+function ForgetProgress(s: RaftState, m: AppendEntriesResponse): RaftOutcome {
+  if (m.term !== s.currentTerm || m.success) return undefined;
+  if (m.prevLogIndex === 0 || m.prevLogIndex !== matchIndexOf(s, m.from)) return undefined;
+  if (!Config(s).learners.includes(m.from) || matchIndexOf(s, m.from) >= s.commitIndex) return undefined;
+  return { state: recovery.forget(s, m.from), send: [] };
+}
+
+function checkedStep(c: RaftConfig, self: string, s: RaftState, event: RaftEvent): Taken<RaftState, RaftMessage, ReplicaInput> {
   checkState(self, s);
-  return step(c, self, s, event);
+  const result = step(c, self, s, event);
+  const [first] = result.taken;
+  if (first?.type !== 'HandleAppendEntriesResponse') return result;
+  const forgotten = ForgetProgress(result.state, first.m);
+  if (forgotten === undefined) return result;
+  return { ...result, state: forgotten.state, taken: [...result.taken, { type: 'ForgetProgress', m: first.m }] };
 }
 
 /** Says which guard of Raft!MayReconfigure fails on a leader, if any. */
@@ -115,7 +132,7 @@ const recovery: Recoverable<RaftState> = {
   forget: (s, j) => (matchIndexOf(s, j) === 0 ? s : { ...s, matchIndex: except(s.matchIndex, j, 0) }),
 };
 
-export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftDurable> = {
+export const raft: Runnable<RaftConfig, RaftState, RaftMessage, ReplicaInput, RaftDurable> = {
   name: 'raft',
   config: (initVoters, condense, servers, leases) => ({
     servers,
@@ -133,7 +150,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftD
   init: (c, self) => protocol.restart(c, self, protocol.durable(protocol.init(c, self))),
   restart: protocol.restart,
   durable: sharedDurable,
-  act: protocol.step,
+  act: (c, self, s, input) => (input.type === 'ForgetProgress' ? ForgetProgress(s, input.m) : protocol.step(c, self, s, input)),
   step: checkedStep,
   newVoters: { step: checkedStep, whyRefused: (s, change, c, self) => whyRefused(self, s, change, c) },
   timed: step,

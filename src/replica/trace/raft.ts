@@ -15,6 +15,7 @@ import {
   sender,
 } from '../../raft/index.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
+import type { ReplicaInput } from '../protocols/raft.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
 
 function shortEntry(e: Entry): Entry {
@@ -35,7 +36,7 @@ function message(m: RaftMessage): Readonly<Record<string, unknown>> {
  * The logged parameters of an action. With pipelining, `n` is logged for the actions that pipelining changes, so that the validator can
  * tell that it is on.
  */
-function parameters({ pipelining = false }: RaftConfig, input: RaftInput): Readonly<Record<string, unknown>> {
+function parameters({ pipelining = false }: RaftConfig, input: ReplicaInput): Readonly<Record<string, unknown>> {
   return match(input)
     .with({ type: 'AppendEntries' }, ({ j, n }) => ({ j, ...(pipelining && { n }) }))
     .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) => ({ j: m.from, ...(pipelining && !m.success && { n: 0 }) }))
@@ -57,7 +58,7 @@ function due(
   c: RaftConfig,
   i: string,
   event: ReplicaEvent<RaftMessage>,
-  { state, taken }: Taken<RaftState, RaftMessage, RaftInput>,
+  { state, taken }: Taken<RaftState, RaftMessage, ReplicaInput>,
 ): readonly RaftInput[] {
   return match<ReplicaEvent<RaftMessage>, readonly RaftInput[]>(event)
     .with({ type: 'Receive' }, ({ m }) => (isBetweenServers(c, m) && m.to === i ? [{ type: 'UpdateTerm', t: m.term }, delivery(m)] : []))
@@ -89,7 +90,7 @@ function seen(s: RaftState): Readonly<Record<string, unknown>> {
   };
 }
 
-export const tracedRaft: Traced<RaftConfig, RaftState, RaftMessage, RaftInput> = {
+export const tracedRaft: Traced<RaftConfig, RaftState, RaftMessage, ReplicaInput> = {
   protocol: 'raft',
   constants: (c) => ({
     Server: c.servers,
