@@ -63,6 +63,10 @@ AllOfFour == {{s1, s2, s3, s4}}
 NewOfFive == {{s3, s4, s5}}
 SeveralOfFive == {{s1}, {s1, s2, s3}, {s2, s3}, {s3, s4, s5}, {s1, s2, s4}, {s1, s2, s3, s4, s5}}
 
+\* Values for TimeoutOf and LeaseTimeOf of RaftLease.tla. The promises of s2 end before the others' leases, and s2 allows for no drift.
+SecondTimesOutEarly == [i \in Server |-> IF i = s2 THEN 1 ELSE 3]
+SecondHasShortLease == [i \in Server |-> IF i = s2 THEN 1 ELSE 2]
+
 \* Bounds the AppendEntries requests, because each request may arrive at any later time and so
 \* multiplies the states.
 AppendsBound == Cardinality({m \in msgs : m.type = "AppendEntriesRequest"}) <= MaxAppends

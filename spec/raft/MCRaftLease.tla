@@ -73,7 +73,10 @@ StartsLed == FALSE
 \* From there on: s1 asks s3 whether it still leads, and s2 sends s3 its entry.
 ThirdHears == \A m \in Appends : m.to = s3 /\ IF m.leaderId = s1 THEN m.round = 1 ELSE m.entries # <<>>
 
-\* The same, where s2 itself has confirmed s1.
+\* The only requests are those of the first round of reads.
+OnlyRounds == \A m \in Appends : m.round = 1
+
+\* As ThirdHears, where s2 itself has confirmed s1.
 SecondHears ==
     \A m \in Appends :
         IF m.leaderId = s1 THEN m.to = s2 /\ m.round = 1 ELSE m.to = s3 /\ m.entries # <<>>

@@ -113,7 +113,7 @@ TimedRestart(i) ==
 \* A lease counts from the start of the round, because every promise that confirms it is made later.
 TimedStartReadRound(i) ==
     /\ StartReadRound(i)
-    /\ lease' = [lease EXCEPT ![i].claim = IF lease[i].yielded THEN 0 ELSE LeaseTimeOf[i]]
+    /\ lease' = [lease EXCEPT ![i].claim = IF lease[i].yielded \/ i \notin Promising THEN 0 ELSE LeaseTimeOf[i]]
     /\ UNCHANGED <<promise, permitted>>
 
 \* A reply without a long enough promise confirms the reads, but the round gives leader i no lease.
@@ -155,14 +155,14 @@ TimedReconfigure(i) ==
 \* aborted the transfer.
 TimedSendTimeoutNow(i, j) ==
     /\ SendTimeoutNow(i, j)
-    /\ lease' = [lease EXCEPT ![i] = [NoLease EXCEPT !.yielded = TRUE]]
+    /\ lease' = [lease EXCEPT ![i] = [NoLease EXCEPT !.yielded = i \in Promising]]
     /\ UNCHANGED <<promise, permitted>>
 
-\* The successor's vote requests are permitted, so promises do not block them.
+\* The successor's vote requests are permitted, so promises do not block them. A server without leases does not mark its requests.
 TimedHandleTimeoutNowRequest(i, j) ==
     /\ HandleTimeoutNowRequest(i, j)
     /\ permitted' = permitted \cup
-           {m \in msgs' : m.type = "RequestVoteRequest" /\ m.candidateId = i /\ m.term = currentTerm'[i]}
+           {m \in msgs' : i \in Promising /\ m.type = "RequestVoteRequest" /\ m.candidateId = i /\ m.term = currentTerm'[i]}
     /\ UNCHANGED <<promise, lease>>
 
 \* A leader that is deposed or steps down loses its lease.

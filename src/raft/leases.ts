@@ -37,6 +37,11 @@ import type {
 /** RaftLease!NoLease: the `lease` of a new leader, and of every server that is not a leader. */
 export const NoLease: Lease = { left: 0, claim: 0, yielded: false };
 
+/** The times of server i, if it runs with leases. The servers of a model share one configuration, so its bounds say how they differ. */
+export function leaseTimesOf(c: RaftConfig, i: string): LeaseTimes | undefined {
+  return within(c.bounds?.promising, i) ? (c.bounds?.leaseTimes?.[i] ?? c.leases) : undefined;
+}
+
 function promiseOf(s: RaftState): number {
   return s.promise ?? 0;
 }
@@ -92,16 +97,9 @@ export function TimedHandleRequestVoteRequest(i: string, s: RaftState, m: VoteRe
  * RaftLease!TimedHandleAppendEntriesRequest. Each request from the leader renews the follower's promise. The reply states the length of
  * the promise, so that the leader can recognize a follower that runs without leases.
  */
-export function TimedHandleAppendEntriesRequest(
-  c: RaftConfig,
-  times: LeaseTimes,
-  i: string,
-  s: RaftState,
-  m: AppendEntriesRequest,
-): RaftOutcome {
+export function TimedHandleAppendEntriesRequest(times: LeaseTimes, i: string, s: RaftState, m: AppendEntriesRequest): RaftOutcome {
   const result = HandleAppendEntriesRequest(i, s, m);
   if (result === undefined) return undefined;
-  if (!within(c.bounds?.promising, i)) return result;
   const promise = times.electionTimeout;
   const withPromise = (sent: RaftMessage): RaftMessage => (sent.type === 'AppendEntriesResponse' ? { ...sent, promise } : sent);
   const { state } = result;
@@ -109,8 +107,8 @@ export function TimedHandleAppendEntriesRequest(
 }
 
 /** RaftLease!TimedRestart. Promises are not durable, so a server that restarts assumes that it has just made one. */
-export function TimedRestart(c: RaftConfig, times: LeaseTimes, i: string, d: RaftDurable): RaftState {
-  return { ...Restart(c, d), promise: within(c.bounds?.promising, i) ? times.electionTimeout : 0, lease: NoLease };
+export function TimedRestart(c: RaftConfig, i: string, d: RaftDurable): RaftState {
+  return { ...Restart(c, d), promise: leaseTimesOf(c, i)?.electionTimeout ?? 0, lease: NoLease };
 }
 
 // Leases. A leader whose round of reads was confirmed by a majority answers further reads at once.

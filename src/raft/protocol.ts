@@ -27,12 +27,12 @@ export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): 
 
 /** With leases, the actions of RaftLease.tla replace some actions of Raft.tla. */
 function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): RaftOutcome {
-  const { leases } = c;
+  const leases = timed.leaseTimesOf(c, i);
   // The most frequent inputs come first, because `match` tries its arms in order.
   return match(input)
     .when(is('AppendEntries'), ({ j, n }) => actions.AppendEntries(c, i, s, j, n))
     .when(is('HandleAppendEntriesRequest'), ({ m }) =>
-      leases ? timed.TimedHandleAppendEntriesRequest(c, leases, i, s, m) : actions.HandleAppendEntriesRequest(i, s, m),
+      leases ? timed.TimedHandleAppendEntriesRequest(leases, i, s, m) : actions.HandleAppendEntriesRequest(i, s, m),
     )
     .when(is('HandleAppendEntriesResponse'), ({ m }) =>
       leases ? timed.TimedHandleAppendEntriesResponse(c, leases, s, m) : actions.HandleAppendEntriesResponse(s, m, c),
@@ -106,7 +106,7 @@ export function durable(s: RaftState): RaftDurable {
 
 /** The state of a server that restarts from its durable variables. */
 export function restart(c: RaftConfig, i: string, d: RaftDurable): RaftState {
-  return started(c, c.leases ? timed.TimedRestart(c, c.leases, i, d) : actions.Restart(c, d));
+  return started(c, c.leases ? timed.TimedRestart(c, i, d) : actions.Restart(c, d));
 }
 
 /** One Raft server, which takes one action of the specification per step. */

@@ -106,8 +106,10 @@ export interface RaftBounds {
   readonly compacting: readonly string[];
   readonly transferable: readonly string[];
   readonly removable: readonly string[];
-  /** `Promising`: the servers that make promises if leases are on. Default: all. */
+  /** `Promising`: the servers that run with leases if leases are on. Default: all. */
   readonly promising?: readonly string[];
+  /** `TimeoutOf` and `LeaseTimeOf`: each server's own times. Default: `leases`. */
+  readonly leaseTimes?: Readonly<Record<string, LeaseTimes>>;
   /** `NewVoters`: the sets of voters that `ChangeVoters` may switch to. Default: none. */
   readonly newVoters?: readonly (readonly string[])[];
   /** The highest index at which a client's command may be appended. */

@@ -78,6 +78,8 @@ export const extendedModels: readonly BoundModel[] = [
   { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
   { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
   { name: 'leases', config: 'models/MCRaftExtended_leases.cfg', size: 'default' },
+  { name: 'mixed_leases', config: 'models/MCRaftExtended_mixed_leases.cfg', size: 'default' },
+  { name: 'mixed_times', config: 'models/MCRaftExtended_mixed_times.cfg', size: 'default' },
   { name: 'walks', config: 'models/MCRaftExtended_walks.cfg', size: 'walks', walks: raftWalks(3, 120, RARE) },
 ];
 

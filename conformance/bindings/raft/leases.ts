@@ -13,6 +13,7 @@ import {
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import {
+  asMap,
   asNames,
   asNumber,
   asNumbers,
@@ -75,10 +76,12 @@ type Table = Refinement<ObservedRaft, Action, Variable>;
 /** Builds the code's configuration from the constants of a model. */
 export function raftLeaseConfig(constant: (name: string) => Plain): RaftModelConfig {
   const config = raftConfig(constant);
+  const own = (name: string, i: string): number => asNumber(at(Object.fromEntries(asMap(constant(name))), i));
+  const leaseTimes = mapOf(config.servers, (i) => ({ electionTimeout: own('TimeoutOf', i), leaseTime: own('LeaseTimeOf', i) }));
   return {
     ...config,
     leases: { electionTimeout: asNumber(constant('ElectionTimeout')), leaseTime: asNumber(constant('LeaseTime')) },
-    bounds: { ...config.bounds, promising: asNames(constant('Promising')) },
+    bounds: { ...config.bounds, promising: asNames(constant('Promising')), leaseTimes },
   };
 }
 
@@ -157,6 +160,9 @@ export function leaseVariables(t: Tla, config: RaftModelConfig): Table['variable
   };
 }
 
+/** The actions that depose a leader. */
+const RARE = ['TimedTimeout', 'TimedRestart', 'TimedLoseQuorum', 'TimedSendTimeoutNow'];
+
 /** The models of RaftLease.tla. */
 const raftLeaseModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCRaftLease_small.cfg', size: 'small' },
@@ -164,12 +170,12 @@ const raftLeaseModels: readonly BoundModel[] = [
   { name: 'leaves', config: 'models/MCRaftLease_leaves.cfg', size: 'default' },
   { name: 'handover', config: 'models/MCRaftLease_handover.cfg', size: 'default' },
   { name: 'together', config: 'models/MCRaftLease_together.cfg', size: 'default' },
-  {
-    name: 'walks',
-    config: 'models/MCRaftLease_walks.cfg',
-    size: 'walks',
-    walks: raftWalks(12, 250, ['TimedTimeout', 'TimedRestart', 'TimedLoseQuorum', 'TimedSendTimeoutNow']),
-  },
+  { name: 'mixed_members', config: 'models/MCRaftLease_mixed_members.cfg', size: 'default' },
+  { name: 'mixed_elections', config: 'models/MCRaftLease_mixed_elections.cfg', size: 'default' },
+  { name: 'times_members', config: 'models/MCRaftLease_times_members.cfg', size: 'default' },
+  { name: 'times_elections', config: 'models/MCRaftLease_times_elections.cfg', size: 'default' },
+  { name: 'walks', config: 'models/MCRaftLease_walks.cfg', size: 'walks', walks: raftWalks(12, 250, RARE) },
+  { name: 'mixed_walks', config: 'models/MCRaftLease_mixed_walks.cfg', size: 'walks', walks: raftWalks(4, 250, RARE) },
   { name: 'restart', config: 'models/MCRaftLease_restart.cfg', size: 'large' },
   { name: 'transfer', config: 'models/MCRaftLease_transfer.cfg', size: 'large' },
   { name: 'removal', config: 'models/MCRaftLease_removal.cfg', size: 'large' },

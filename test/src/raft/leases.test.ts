@@ -41,6 +41,17 @@ describe('thesis 6.4.1: leases', () => {
     expect(play(s, { type: 'Elapse', d: 1 }, { type: 'ElectionTimeout' }).state).toBe('Candidate');
   });
 
+  it.each<RaftEvent>([
+    { type: 'RemoveServer', j: 's3' },
+    { type: 'ChangeVoters', voters: ['s1', 's2'] },
+  ])('$type ends the lease, and only a round that begins afterwards gives the next one', (change) => {
+    const confirm = (round: number): RaftEvent => ({ type: 'Receive', m: { ...reply, round, promise: 10 } });
+    for (const s of [play(asking, confirm(1), change), play(asking, change, confirm(1))]) {
+      expect(step(timed, 's1', s, read).taken).toEqual([]);
+      expect(play(s, { type: 'ClientRead', r: 'r3' }, { type: 'HeartbeatTimeout' }, confirm(2)).lease?.left).toBe(8);
+    }
+  });
+
   it('a deposed leader loses its lease', () => {
     const s = play(asking, { type: 'Receive', m: { ...reply, promise: 10 } }, { type: 'Receive', m: appended(3, 0) });
     expect(s.lease).toEqual({ left: 0, claim: 0, yielded: false });
