@@ -10,7 +10,7 @@
 EXTENDS Naturals, FiniteSets
 
 CONSTANTS
-    Folder,       \* records with a name, cluster-wide settings, and a cluster that no rule reads
+    Folder,       \* records with a name, cluster-wide settings, a creation time, and a cluster that no rule reads
     FirstMembers
 
 VARIABLES
@@ -45,10 +45,22 @@ Welcomes(host, visitor) == ~SettingsDiffer(host, visitor) /\ ~IsReplacement(visi
 
 Admits(host, visitor) == Welcomes(host, visitor) /\ ~IsReplacement(host, visitor) /\ IsSameCluster(host, visitor)
 
-\* A member of the library then stops.
-HasLostFolder(host, visitor) ==
-    /\ Welcomes(host, visitor) /\ IsReplacement(host, visitor)
-    /\ NamesIn(knows[host]) \subseteq {host.name, visitor.name}
+\* The only first member asks nobody before it starts, so its empty folder becomes a second cluster.
+IsFounder(f) == FirstMembers = {f.name}
+
+\* These compare f with the folder that g knows under the same name.
+IsYounger(f, g) == \E x \in knows[g] : x.name = f.name /\ x.created < f.created
+IsOlder(f, g) == \E x \in knows[g] : x.name = f.name /\ x.created > f.created
+KnowsNoThird(f, g) == knows[f] \subseteq {f, g}
+
+\* A founder or a member of the library (isOpen) then stops, even if it refuses the visitor. isEdited holds
+\* if the visitor's options have a new address for the host, at which it may have found a stranger.
+HasLostFolder(host, visitor, isOpen, isEdited) ==
+    /\ IsReplacement(host, visitor)
+    /\ \/ /\ IsFounder(host) /\ IsYounger(host, visitor) /\ ~isEdited
+          /\ isOpen \/ ~SettingsDiffer(host, visitor)
+       \/ /\ KnowsNoThird(host, visitor) /\ ~SettingsDiffer(host, visitor)
+          /\ ~(IsOlder(host, visitor) /\ isEdited)
 
 \* A host never changes the folder of a name.
 Learn(host, folders, newId) ==

@@ -6,13 +6,16 @@ EXTENDS ClusterIdentity
 
 CONSTANT MaxTerm
 
-Cluster(n, names, settings) == [name : names, cluster : {n}, settings : {settings}]
+Cluster(n, names, settings) == [name : names, cluster : {n}, created : {n}, settings : {settings}]
 
 \* A cluster was created again with the same names.
 Twins == Cluster(1, {"a", "b", "c"}, "raft") \cup Cluster(2, {"b", "c"}, "raft")
 
 \* d joined later, and its name has a second folder. e runs another protocol.
 Latecomers == Cluster(1, {"a", "b", "d"}, "raft") \cup Cluster(2, {"d"}, "raft") \cup Cluster(3, {"e"}, "pull-raft")
+
+\* The founder a has lost its folder. Its second cluster uses the name b again.
+Refounded == Cluster(1, {"a", "b", "c"}, "raft") \cup Cluster(2, {"a", "b", "d"}, "raft")
 
 VotersOf(f) == IF f.cluster = 1 \/ f.name \in FirstMembers THEN FirstMembers ELSE {f.name}
 
@@ -38,6 +41,18 @@ Spec == Init /\ [][Next]_<<knows, id>>
 
 ClustersStayApart == \A f \in Folder : \A g \in knows[f] : g.cluster = f.cluster
 NoClusterSplits == \A f, g \in Folder : f.cluster = g.cluster => Admits(f, g)
+
+\* Every member that has heard of the lost folder stops the founder of the second cluster.
+SecondFounderStops == \A f, g \in Folder, isOpen \in BOOLEAN :
+    IsFounder(f) /\ ~IsFounder(g) /\ g.cluster < f.cluster /\ f.name \in NamesIn(knows[g]) => HasLostFolder(f, g, isOpen, FALSE)
+
+\* Only an earlier cluster at the same address can stop a server that knows another member.
+HealthyServersGoOn == \A f, g \in Folder, isOpen, isEdited \in BOOLEAN :
+    f.name # g.name /\ knows[f] # {f} /\ HasLostFolder(f, g, isOpen, isEdited) => g.cluster < f.cluster /\ ~isEdited
+
+\* A server that joins connects to the founder first.
+JoinsFounder(f, g) == IF f.cluster = g.cluster THEN KnowsMajority(f, FirstMembers) \/ KnowsMajority(g, FirstMembers)
+                      ELSE KnowsMajority(f, FirstMembers) /\ KnowsMajority(g, FirstMembers)
 
 \* Each bug model replaces one rule with one of these operators.
 Always(x, y) == TRUE

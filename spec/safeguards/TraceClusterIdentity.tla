@@ -12,6 +12,7 @@ VARIABLE result
 ItemsOf(list) == {list[n] : n \in DOMAIN list}
 At(n) == Header.Folders[n]
 TraceFolder == ItemsOf(Header.Folders)
+TraceFirstMembers == ItemsOf(Header.First)
 
 TraceInit == Init /\ result = <<>>
 TraceNext == UNCHANGED <<knows, id, result>>
@@ -32,7 +33,7 @@ TraceStep(process, line) ==
           [] line.action = "Visit" ->
                 /\ Connect(f, g, line.how)
                 /\ result' = [welcomes |-> ShakesHands(f, g, line.how), admits |-> Handles(f, g, line.how),
-                              stops |-> line.how.isOpen /\ KeysMatch(line.how.keys) /\ HasLostFolder(f, g),
+                              stops |-> Stops(f, g, line.how),
                               stored |-> Stored(f)']
 
 TraceSeen(process) == [result |-> result]

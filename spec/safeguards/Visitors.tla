@@ -7,6 +7,7 @@
 (*              does                                                       *)
 (*   isListed   the host has the visitor's address                         *)
 (*   isAdded    the visitor's directory has that address                   *)
+(*   isEdited   the visitor's address for the host was edited            *)
 (*   isEarlier  the visitor runs a release before cluster ids              *)
 (***************************************************************************)
 EXTENDS ClusterIdentity
@@ -20,6 +21,12 @@ IsMember(how) == how.isListed \/ how.isAdded
 
 Trusts(host, visitor, how) == ShakesHands(host, visitor, how) /\ (IsUnchecked(how) \/ Admits(host, visitor))
 Handles(host, visitor, how) == Trusts(host, visitor, how) /\ IsMember(how)
+
+\* The handshake names the folder that the visitor expects. An earlier release names it only in its directory.
+Stops(host, visitor, how) ==
+    /\ IF how.isEarlier THEN ShakesHands(host, visitor, how) /\ ~IsUnchecked(how) ELSE KeysMatch(how.keys)
+    /\ IsFounder(host) \/ how.isOpen
+    /\ HasLostFolder(host, visitor, how.isOpen, how.isEdited)
 
 \* A visitor that was never added may still start again with a new folder, so its folder is not stored.
 Connect(host, visitor, how) ==

@@ -30,6 +30,7 @@ interface Flags {
   readonly boundaries?: readonly string[];
   readonly acceptQuorum?: number;
   readonly new?: boolean;
+  readonly bootstrap: boolean;
   readonly recoverWithout?: readonly string[];
   readonly syncFrom?: readonly string[];
   readonly keyFile?: string;
@@ -100,6 +101,7 @@ export function registerNode(program: Command, host: Host): void {
       positiveInteger('--accept-quorum'),
     )
     .option('--new', 'declare that this server has never been in the cluster, so that it starts without waiting for all other servers')
+    .option('--no-bootstrap', 'never found a cluster: an initial member refuses to start with an empty data folder')
     .option(
       '--recover-without <names>',
       'servers that are gone for ever: if the data folder is an old copy, recover without them, and lose the writes that only they had',
@@ -204,8 +206,8 @@ function textOf(value: unknown): string | undefined {
 }
 
 function parsedOption(option: Option, name: string, value: unknown): unknown {
-  if (option.isBoolean()) {
-    if (typeof value === 'boolean') return value;
+  if (option.isBoolean() || option.negate) {
+    if (typeof value === 'boolean') return option.negate ? !value : value;
     throw usageError(`${name} is true or false, not ${JSON.stringify(value)}`);
   }
   const text = textOf(value);

@@ -45,6 +45,8 @@ export interface MemberOptions {
   readonly insecure?: boolean | undefined;
   /** Skips the wait for the other members at the very first start. Never set it for a member that has lost its folder. */
   readonly isNew?: boolean | undefined;
+  /** With `false`, a member that `members` lists refuses an empty folder instead of founding a cluster. `restore` still works. Default: true. */
+  readonly bootstrap?: boolean | undefined;
   /** Members that are gone for ever. A member whose folder is an old copy otherwise waits for every voter. */
   readonly recoverWithout?: readonly string[] | undefined;
   /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
@@ -58,7 +60,7 @@ export interface MemberOptions {
 }
 
 const KNOWN: readonly string[] =
-  'initial apply codec version previous migrate digests name members address data protocol timeout heartbeat election cluster key tls insecure isNew recoverWithout syncFrom trace log signal'.split(
+  'initial apply codec version previous migrate digests name members address data protocol timeout heartbeat election cluster key tls insecure isNew bootstrap recoverWithout syncFrom trace log signal'.split(
     ' ',
   );
 
@@ -113,6 +115,7 @@ export function serverOptions(options: MemberOptions): ServerOptions {
     ...(tls && { tls }),
     ...(trace !== undefined && { trace }),
     ...(signal && { signal }),
+    ...(options.bootstrap !== undefined && { bootstrap: options.bootstrap }),
     ...(options.syncFrom !== undefined && { syncFrom: options.syncFrom }),
     ...(options.recoverWithout && { recoverWithout: options.recoverWithout }),
     cluster,

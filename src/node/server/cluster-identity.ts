@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { read } from '../../core/index.ts';
 
 /** Decides whether two servers belong to the same cluster (docs/adr/0043-cluster-identity.md). */
@@ -16,6 +16,15 @@ export interface Roster {
 export function newClusterId(term: number): string {
   return `${term.toString(16).padStart(14, '0')}-${randomBytes(12).toString('hex')}`;
 }
+
+/** A UUID of version 7, which begins with its creation time in milliseconds. */
+export function newFolderId(time: number): string {
+  const digits = Math.floor(time).toString(16).padStart(12, '0');
+  return `${digits.slice(0, 8)}-${digits.slice(8)}-7${randomUUID().slice(15)}`;
+}
+
+/** Sorts by age. The random ids of earlier releases count as the oldest. */
+const createdAt = (id = ''): string => (id.charAt(14) === '7' ? id.slice(0, 13) : '');
 
 const knows = ({ folders }: Roster, name: string): boolean => Object.hasOwn(folders, name);
 
@@ -37,10 +46,26 @@ export function isSameCluster(a: Roster, b: Roster, firstMembers: readonly strin
   return !haveIds || Object.keys(a.folders).some((name) => agreeOn(name, a, b));
 }
 
-/**
- * Whether the witness knows this server by another folder, and this server knows nobody else. Common acquaintances would prove nothing, because an
- * earlier release copies folder ids from any visitor.
- */
-export function hasLostFolder(own: Roster, witness: Roster): boolean {
-  return disagreeOn(own.name, own, witness) && Object.keys(own.folders).every((name) => name === own.name || name === witness.name);
+interface Circumstances {
+  /** Whether this server is the only first member, which asks nobody before it starts. */
+  readonly isFounder: boolean;
+  /** Whether the servers store addresses, as the library does. Only then can `isEdited` be true. */
+  readonly isOpen: boolean;
+  /** Whether the witness's options have a new address for this server, at which it may have found a stranger. */
+  readonly isEdited: boolean;
+  readonly hasSameSettings: boolean;
+}
+
+/** Whether the witness shows that this server's folder replaces a lost one. See `HasLostFolder` in spec/safeguards/ClusterIdentity.tla. */
+export function hasLostFolder(own: Roster, witness: Roster, { isFounder, isOpen, isEdited, hasSameSettings }: Circumstances): boolean {
+  if (!disagreeOn(own.name, own, witness)) return false;
+  const [created, remembered] = [createdAt(own.folders[own.name]), createdAt(witness.folders[own.name])];
+  // The settings may have been stored only in the lost folder.
+  if (isFounder && created > remembered && !isEdited && (isOpen || hasSameSettings)) return true;
+  // Common acquaintances would prove nothing, because an earlier release copies folder ids from any visitor.
+  const knowsNoThird = Object.keys(own.folders).every(
+    (name) => name === own.name || (name === witness.name && agreeOn(name, own, witness)),
+  );
+  // Age alone does not clear this server, because its clock may have been wrong.
+  return knowsNoThird && hasSameSettings && !(created < remembered && isEdited);
 }

@@ -2,10 +2,10 @@ import { read } from '../../core/index.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { disagreeOn, hasLostFolder, isSameCluster, newClusterId, type Roster } from './cluster-identity.ts';
 import type { IdentityStore } from './disk/data-folder.ts';
-import { type Listed, readAddresses, StoreError, unpackPeers } from './disk/identity.ts';
+import { type Listed, readAddresses, SECOND_CLUSTER, StoreError, unpackPeers } from './disk/identity.ts';
 import { addressOf } from './options.ts';
 import { FrameError } from './tcp/frames.ts';
-import type { Visitor } from './tcp/handshake.ts';
+import type { Expected, Visitor } from './tcp/handshake.ts';
 import type { Peers } from './tcp/peers.ts';
 
 /**
@@ -51,6 +51,9 @@ const readTable = read.record(read.name);
 function lostFolder(name: string): string {
   return `${name} has taken part before, and has lost what it knew: start it under another name, add that as a member, and remove ${name}`;
 }
+
+/** A founder has lost its folder. It must stay stopped, because it would accept writes again at each start. */
+export class SecondClusterError extends StoreError {}
 
 function otherCluster(name: string, self: string): string {
   return `the folder of ${name} belongs to another cluster than the folder of ${self}: check the data folders and the addresses of both`;
@@ -106,6 +109,18 @@ export class Directory {
     if (this.store.identity.clusterId !== undefined) return;
     const { folders } = this.roster();
     if (2 * voters.filter((name) => Object.hasOwn(folders, name)).length > voters.length) this.learn({}, newClusterId(term));
+  }
+
+  /** Returns this server's knowledge of a server that it dials. */
+  recall(name: string): Expected | undefined {
+    const folder = read.name(read.peek(this.store.identity.peers, name));
+    return folder === undefined ? undefined : { folder, isEdited: this.isEdited(name) };
+  }
+
+  /** Stops this server if an authenticated visitor shows that it has lost its folder. */
+  confront({ name, store }: Visitor, { folder, isEdited }: Expected, hasSameSettings: boolean): void {
+    const folders = { [name]: store, [this.store.identity.name]: folder };
+    this.stopIfLost({ name, clusterId: undefined, folders }, isEdited, hasSameSettings);
   }
 
   /** Returns a refusal if the visitor may not connect. An open directory lets unknown servers connect, because their directory may show that they are members. */
@@ -165,14 +180,13 @@ export class Directory {
 
   private take(visit: Visit, received: Received): void {
     const [own, theirs] = [this.roster(), received.roster];
-    const isLost = hasLostFolder(own, theirs);
+    // Earlier releases name this server's folder only in their directory.
+    const isLost = this.stopIfLost(theirs, Object.hasOwn(received.edits, own.name), true);
     const firstMembers = this.store.identity.agreed.members?.split(',') ?? [];
     const isForeign = !isLost && !isSameCluster(own, theirs, firstMembers);
     if (isForeign || disagreeOn(own.name, own, theirs)) {
       const why = isForeign ? otherCluster(theirs.name, own.name) : lostFolder(own.name);
       visit.refusal = { why, until: performance.now() + REFUSAL_MS };
-      const doubt = `If ${own.name} has never lost its folder, stop ${theirs.name}, which then belongs to another cluster`;
-      if (isLost && this.isOpen) this.users?.server.fail(new StoreError(`${why}. ${doubt}`));
       return;
     }
     visit.isChecked = true;
@@ -180,6 +194,21 @@ export class Directory {
     const isListed = this.addressOf(theirs.name) !== undefined;
     this.learn(Object.fromEntries(Object.entries(theirs.folders).filter(([name]) => isListed || name !== theirs.name)), theirs.clusterId);
     if (this.isOpen) this.takeAddresses(received);
+  }
+
+  /** Returns whether the witness shows that this server has lost its folder. */
+  private stopIfLost(witness: Roster, isEdited: boolean, hasSameSettings: boolean): boolean {
+    const { name, agreed } = this.store.identity;
+    const isFounder = agreed.members === name;
+    if (!hasLostFolder(this.roster(), witness, { isFounder, isOpen: this.isOpen, isEdited, hasSameSettings })) return false;
+    const doubt = `If ${name} has never lost its folder, stop ${witness.name}, which then belongs to another cluster`;
+    if (isFounder) {
+      const damage = `Its empty folder has founded a second cluster, whose writes the cluster of ${witness.name} lacks, so stop any members that it has added`;
+      this.users?.server.fail(
+        new SecondClusterError(`${lostFolder(name)}. ${damage}. ${doubt}, and delete the file ${SECOND_CLUSTER} in the folder of ${name}`),
+      );
+    } else if (this.isOpen) this.users?.server.fail(new StoreError(`${lostFolder(name)}. ${doubt}`));
+    return true;
   }
 
   private takeAddresses({ roster, addresses, edits }: Received): void {

@@ -37,6 +37,8 @@ export interface ServerOptions {
   readonly acceptQuorum?: number;
   /** Declares that this server has never joined the cluster, so it does not ask the others at its first start. */
   readonly isNew?: boolean;
+  /** With `false`, a first member refuses an empty folder instead of founding a cluster. Set it once the cluster exists. Default: true. */
+  readonly bootstrap?: boolean;
   /** Servers that are gone for ever. A server whose folder is an old copy recovers without them, so writes that only they had are lost. */
   readonly recoverWithout?: readonly string[];
   /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
@@ -128,6 +130,7 @@ export function checkOptions(options: ServerOptions): void {
   const stranger = members.find((name) => peers[name] === undefined);
   if (stranger !== undefined) refuse(`the member ${stranger} is not among the servers`);
   if (options.recoverWithout?.includes(self) === true) refuse(`${self} cannot recover without itself`);
+  if (![undefined, true, false].includes(options.bootstrap)) refuse('bootstrap must be true or false');
   if (groups > MAX_GROUPS || boundaries.length >= MAX_GROUPS) refuse(`a server has at most ${MAX_GROUPS} groups`);
   if (!boundaries.every((from, n) => compare(boundaries[n - 1] ?? '', from) < 0)) refuse('the boundaries of groups must ascend');
   if (key !== undefined && key.length < SHORTEST_KEY) refuse(`a key needs ${SHORTEST_KEY} characters or more`);

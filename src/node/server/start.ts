@@ -7,9 +7,9 @@ import { createTracer } from '../../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
 import { ChunkError } from './chunks/chunks.ts';
 import { type Cutting, configFor, createEmbedded, type Embedded } from './create-server.ts';
-import { Directory } from './directory.ts';
+import { Directory, SecondClusterError } from './directory.ts';
 import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
-import { type Identity, StoreError } from './disk/identity.ts';
+import { type Identity, readIdentity, StoreError } from './disk/identity.ts';
 import { type Emit, eventLog } from './events.ts';
 import { Monitor } from './monitor.ts';
 import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, settingsFor } from './options.ts';
@@ -258,6 +258,16 @@ function checkMembers({ data }: ServerOptions, names: readonly string[], { agree
     );
 }
 
+/** @throws StoreError if this would be the first start of a first member */
+function forbidFounding({ self, data, members, peers }: ServerOptions, firstMembers: readonly string[] | undefined): void {
+  const stored = readIdentity(data);
+  const founders = firstMembers ?? members ?? stored?.agreed.members?.split(',') ?? Object.keys(peers);
+  if (stored?.joined !== true && founders.includes(self))
+    throw new StoreError(
+      `${data} contains no cluster, and ${self} may not found a cluster because bootstrap is off: check the path, or repeat an unfinished restore. If the folder is lost, join under a new name`,
+    );
+}
+
 /** Like `startServer`. @param firstMembers enables members that are not listed in `peers`. Only a new folder stores these names. */
 export async function startEmbedded<V, O, R>(
   options: ServerOptions,
@@ -270,6 +280,7 @@ export async function startEmbedded<V, O, R>(
   const stranger = firstMembers === undefined ? options.syncFrom?.find((name) => options.peers[name] === undefined) : undefined;
   if (stranger !== undefined)
     throw new OptionError(`the sync source ${stranger} is not among the servers: ${Object.keys(options.peers).join(', ')}`);
+  if (options.bootstrap === false && !isRestoring) forbidFounding(options, firstMembers);
   const { self, peers: addresses, key } = options;
   const emit = eventLog(self, options.log);
   const closing = new Closing();
@@ -289,8 +300,8 @@ export async function startEmbedded<V, O, R>(
     checkProtocol(options, agreed);
     checkMembers(options, firstMembers ?? [], store.identity);
     const clusterId = (): string => store.identity.clusterId ?? '';
-    const party: Party = { self, store: id, joined: true, agreed, clusterId, ...(key === undefined ? {} : { key: keyFrom(key) }) };
     const directory = new Directory(store, addresses, first !== undefined);
+    const party: Party = { self, store: id, joined: true, agreed, clusterId, memory: directory, ...(key && { key: keyFrom(key) }) };
     const problems = new ConnectionProblems(emit, (name) => Object.hasOwn(addresses, name) || directory.addressOf(name) !== undefined);
     const peers = connect(
       options,
@@ -340,6 +351,11 @@ export async function startEmbedded<V, O, R>(
     let hasFailed = false;
     server.onFailure((error) => {
       hasFailed = true;
+      try {
+        if (error instanceof SecondClusterError) store.markSecondCluster(error.message);
+      } catch (cause) {
+        error.message += `. Do not restart ${self}, because that file could not be written: ${cause}`;
+      }
       monitor.failed(error);
     });
     directory.serve(peers, server);

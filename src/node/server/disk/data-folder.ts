@@ -1,11 +1,23 @@
-import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../../core/index.ts';
 import { ChunkFolder } from './chunk-folder.ts';
 import { syncFolder } from './files.ts';
 import { lockFolder } from './folder-lock.ts';
 import { foreignFiles } from './foreign-files.ts';
-import { FILE, FORMAT, type Identity, type Listed, newIdentity, RESTORING, readIdentity, StoreError, writeIdentity } from './identity.ts';
+import {
+  FILE,
+  FORMAT,
+  type Identity,
+  type Listed,
+  newIdentity,
+  RESTORING,
+  readIdentity,
+  SECOND_CLUSTER,
+  StoreError,
+  writeDurably,
+  writeIdentity,
+} from './identity.ts';
 import { LogDisk } from './log-disk.ts';
 
 /** A server's data folder, with its identity and its records. Only one process can open it at a time. */
@@ -99,6 +111,11 @@ export class DataFolder extends IdentityStore {
     this.file = FILE;
   }
 
+  /** Makes later starts fail. An unfinished restore cannot start anyway, and may be repeated. */
+  markSecondCluster(reason: string): void {
+    if (this.file === FILE) writeDurably(this.folder, SECOND_CLUSTER, reason);
+  }
+
   /** Raises the folder's format, so that earlier releases refuse to open it. */
   raiseFormat(): void {
     if (this.identity.format < FORMAT)
@@ -148,6 +165,7 @@ function recognize(folder: string, { name, asked, defaults, isComplete }: Owner)
     return newIdentity(folder, name, { ...defaults, ...asked });
   }
   if (found.name !== name) throw new StoreError(`${folder} belongs to ${found.name}, not to ${name}`);
+  if (existsSync(join(folder, SECOND_CLUSTER))) throw new StoreError(`${folder}: ${readFileSync(join(folder, SECOND_CLUSTER), 'utf8')}`);
   if (isComplete === true && !found.joined) {
     const corrected = { ...found, agreed: { ...defaults, ...asked } };
     writeIdentity(folder, corrected);

@@ -1,8 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { read } from '../../../core/index.ts';
+import { newFolderId } from '../cluster-identity.ts';
 import { messageOf } from '../world/errors.ts';
 import { syncFolder } from './files.ts';
 
@@ -16,6 +16,8 @@ export const FORMAT = 2;
 export const FILE = 'server.json';
 /** The file's name until a restore has stored its state. No release starts a server in a folder that has files but lacks `FILE`. */
 export const RESTORING = 'unfinished-restore.json';
+/** A server refuses to start while its folder contains this file, which gives the reason. */
+export const SECOND_CLUSTER = 'second-cluster';
 
 /** The facts that a server stores about itself and the others, for any protocol. */
 export interface Identity {
@@ -77,7 +79,7 @@ export class StoreError extends Error {
 }
 
 /** Replaces a file atomically, and blocks until it is durable. */
-function writeDurably(folder: string, file: string, text: string): void {
+export function writeDurably(folder: string, file: string, text: string): void {
   const path = join(folder, file);
   const temporary = `${path}.new`;
   writeFileSync(temporary, text, { flush: true });
@@ -131,7 +133,7 @@ export function writeIdentity(folder: string, { clusterId, replaced = {}, ...ide
 
 /** Creates and stores the identity of a new folder. */
 export function newIdentity(folder: string, server: string, agreed: Readonly<Record<string, string>>, file: string = FILE): Identity {
-  const identity = { format: 1, name: server, store: randomUUID(), joined: false, agreed, peers: {} };
+  const identity = { format: 1, name: server, store: newFolderId(Date.now()), joined: false, agreed, peers: {} };
   writeIdentity(folder, identity, file);
   return identity;
 }

@@ -28,8 +28,19 @@ export interface Party {
   readonly agreed: Readonly<Record<string, string>>;
   /** Returns the cluster's id, or '' if it has none yet. A party with this function exchanges directories (../directory.ts). */
   readonly clusterId?: () => string;
+  /** Detects a lost folder, even between servers that refuse each other. */
+  readonly memory?: {
+    recall(name: string): Expected | undefined;
+    confront(visitor: Visitor, expected: Expected, hasSameSettings: boolean): void;
+  };
   /** The cluster's key. */
   readonly key?: Uint8Array;
+}
+
+/** The folder by which a dialer knows the acceptor, and whether the acceptor's address in its options was edited. */
+export interface Expected {
+  readonly folder: string;
+  readonly isEdited: boolean;
 }
 
 /** The seals for a connection whose handshake has succeeded. */
@@ -67,6 +78,7 @@ export type Dialed =
 const { flag, index, name, peek, record, text } = read;
 
 const readHello = withFields({ from: name, to: name, store: name, joined: flag, keyed: flag, agreed: record(text) });
+const readExpected = withFields({ folder: name, isEdited: flag });
 
 function parse(body: Buffer): unknown {
   const data = parsed(body.toString());
@@ -98,6 +110,8 @@ export class Acceptor {
   private readonly nonce = randomBytes(16);
   private hello: Buffer | undefined;
   private visitor: Visitor | undefined;
+  private expected: Expected | undefined;
+  private difference: string | undefined;
 
   /** @param meet returns a refusal for an authenticated visitor, or `undefined` to accept it */
   constructor(party: Party, meet: (visitor: Visitor) => string | undefined) {
@@ -121,8 +135,11 @@ export class Acceptor {
     if (to !== self) return refuse(`this is ${self}, not ${to}`);
     if (keyed && key === undefined) return refuse(`${from} has a key, and ${self} has none`);
     if (!keyed && key !== undefined) return refuse(`${self} has a key, and ${from} has none`);
-    const why = difference(from, agreed, this.party);
-    if (why !== undefined) return refuse(why);
+    this.difference = difference(from, agreed, this.party);
+    // A cluster with another name, such as a restored one, may reuse names and addresses.
+    if (agreed.cluster === this.party.agreed.cluster) this.expected = readExpected(peek(said, 'expected'));
+    // The expected folder counts only after authentication, so the refusal waits.
+    if (this.difference !== undefined && this.expected === undefined) return refuse(this.difference);
     this.hello = body;
     this.visitor = { name: from, store, joined, clusterId: text(peek(said, 'clusterId')) };
     const shown = key === undefined ? {} : { proof: proof(key, 'acceptor', body, this.nonce).toString('hex') };
@@ -135,7 +152,8 @@ export class Acceptor {
     if (key !== undefined && !isSame(theirs, proof(key, 'dialer', hello, this.nonce))) throw new FrameError('no proof that it has the key');
     const { visitor } = this;
     if (visitor === undefined) throw new FrameError('what is no hello');
-    const why = this.meet(visitor);
+    if (this.expected !== undefined) this.party.memory?.confront(visitor, this.expected, this.difference === undefined);
+    const why = this.difference ?? this.meet(visitor);
     if (why !== undefined) return refuse(why);
     const welcome = JSON.stringify({ welcome: true, wantsDirectory: this.party.clusterId !== undefined });
     return { type: 'met', text: welcome, session: sessionOf(key, 'acceptor', [hello, this.nonce]), visitor };
@@ -153,8 +171,8 @@ export class Dialer {
     const { self, store, joined, agreed, key } = party;
     [this.party, this.to] = [party, to];
     const nonce = randomBytes(16).toString('hex');
-    const clusterId = party.clusterId?.();
-    this.hello = JSON.stringify({ lockstep: VERSION, from: self, to, store, joined, keyed: key !== undefined, agreed, clusterId, nonce });
+    const known = { clusterId: party.clusterId?.(), expected: party.memory?.recall(to) };
+    this.hello = JSON.stringify({ lockstep: VERSION, from: self, to, store, joined, keyed: key !== undefined, agreed, ...known, nonce });
   }
 
   /** Handles the acceptor's next message. @throws FrameError if it is invalid */

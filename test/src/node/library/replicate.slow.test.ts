@@ -217,6 +217,7 @@ it.each<[Record<string, unknown>, string]>([
   [{ name: undefined }, 'undefined cannot be the name of a member'],
   [{ data: undefined }, 'data must be the path'],
   [{ tls: { cert: 'a.crt', key: 'a.key', ca: 'ca.crt' } }, 'not their paths'],
+  [{ bootstrap: 'false' }, 'bootstrap must be true or false'],
   [{ timeout: 0 }, 'timeout must be'],
   [{ apply: async () => ({ state: [] }) }, 'apply must not be async'],
 ])('replicate() rejects the invalid options %j', async (options, message) => {

@@ -1,8 +1,10 @@
 /** Connects real folders, handshakes and directories without sockets, and compares them with spec/safeguards/Visitors.tla. */
+import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { newFolderId } from '../../../../../src/node/server/cluster-identity.ts';
 import { Directory } from '../../../../../src/node/server/directory.ts';
 import { DataFolder, openDataFolder } from '../../../../../src/node/server/disk/data-folder.ts';
 import { type Identity, readIdentity, StoreError, writeIdentity } from '../../../../../src/node/server/disk/identity.ts';
@@ -13,16 +15,21 @@ import { SEED } from '../../../../seed.ts';
 import { expectValid, type Line } from './validate.ts';
 
 const NAMES = ['a', 'b', 'c', 'd'] as const;
-const FOLDERS = [1, 2, 3].flatMap((cluster) => NAMES.map((name) => ({ name, cluster, settings: cluster < 3 ? 'raft' : 'pull-raft' })));
+const FOLDERS = [1, 2, 3].flatMap((cluster) =>
+  NAMES.map((name) => ({ name, cluster, created: cluster % 3, settings: cluster < 3 ? 'raft' : 'pull-raft' })),
+);
+/** The time 0 stands for a folder of an earlier release. */
+const IDS: readonly string[] = FOLDERS.map(({ created }) => (created === 0 ? randomUUID() : newFolderId(created)));
+const idOf = (position: number): string => IDS[position - 1] ?? '';
 /** Nothing dials these addresses. */
 const ADDRESSES = Object.fromEntries(NAMES.map((name) => [name, '127.0.0.1:1']));
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
 
-/** A folder's id is its position in `FOLDERS`, from 1. Most folders belong to the first cluster, so that many visits succeed. */
+/** Returns a position in `FOLDERS`, from 1. Most folders belong to the first cluster, so that many visits succeed. */
 function someFolder(random: Random, name: string): number {
-  const cluster = random.chance(0.8) ? 1 : random.pick([2, 2, 2, 3]);
+  const cluster = random.chance(0.7) ? 1 : random.pick([2, 2, 3]);
   return FOLDERS.findIndex((one) => one.name === name && one.cluster === cluster) + 1;
 }
 
@@ -34,9 +41,10 @@ class Host {
   private readonly path: string;
   /** 0 stands for none. */
   private readonly key: number;
+  private readonly edited: readonly string[];
   private hasStopped = false;
 
-  constructor(random: Random, name: string, isOpen: boolean, usualKey: number) {
+  constructor(random: Random, name: string, isOpen: boolean, usualKey: number, first: readonly string[]) {
     this.key = random.chance(0.95) ? usualKey : random.below(3);
     const listed = Object.entries(ADDRESSES).filter(() => random.chance(0.8));
     [this.f, this.path] = [someFolder(random, name), join(scratch, name)];
@@ -44,32 +52,34 @@ class Host {
     const identity: Identity = {
       format: 1,
       name,
-      store: String(this.f),
+      store: idOf(this.f),
       joined: true,
-      agreed: { members: 'a,b,c', protocol: FOLDERS[this.f - 1]?.settings ?? '' },
-      peers: Object.fromEntries(others.map((other) => [other, String(someFolder(random, other))])),
+      agreed: { members: first.join(), protocol: FOLDERS[this.f - 1]?.settings ?? '' },
+      peers: Object.fromEntries(others.map((other) => [other, idOf(someFolder(random, other))])),
       addresses: Object.fromEntries(listed.map(([other, address]) => [other, { address, version: 0 }])),
       ...(random.chance(0.7) && { clusterId: random.pick(['1', '2', '4']).padStart(14, '0') }),
     };
     mkdirSync(this.path, { recursive: true });
     writeIdentity(this.path, identity);
     const folder = new DataFolder(this.path, identity, undefined as never, async () => {});
+    this.edited = isOpen ? listed.map(([other]) => other).filter(() => random.chance(0.3)) : [];
+    const given = listed.map(([other, address]) => [other, this.edited.includes(other) ? '127.0.0.1:2' : address]);
+    this.directory = new Directory(folder, Object.fromEntries(given), isOpen);
     this.party = {
       self: name,
       store: identity.store,
       joined: true,
       agreed: identity.agreed,
       // An earlier release sends no cluster id in its handshake.
-      ...(random.chance(0.8) && { clusterId: () => folder.identity.clusterId ?? '' }),
+      ...(random.chance(0.8) && { clusterId: () => folder.identity.clusterId ?? '', memory: this.directory }),
       ...(this.key > 0 && { key: Buffer.alloc(32, this.key) }),
     };
-    this.directory = new Directory(folder, Object.fromEntries(listed), isOpen);
     this.directory.serve({ add: () => {}, announce: () => {} }, { meet: () => {}, fail: () => Object.assign(this, { hasStopped: true }) });
   }
 
   stored(): object {
     const { peers = {}, clusterId = '0' } = readIdentity(this.path) ?? {};
-    return { knows: [this.f, ...Object.values(peers).map(Number)], id: Number.parseInt(clusterId, 16) };
+    return { knows: [this.f, ...Object.values(peers).map((id) => IDS.indexOf(id) + 1)], id: Number.parseInt(clusterId, 16) };
   }
 
   lead(term: number, voters: readonly string[]): Line {
@@ -80,14 +90,22 @@ class Host {
   receive(visitor: Host): Line {
     const { self, clusterId } = visitor.party;
     const [isListed, isAdded] = [this, visitor].map(({ directory }) => directory.addressOf(self) !== undefined);
-    const how = { keys: [this.key, visitor.key], isOpen: this.directory.isOpen, isListed, isAdded, isEarlier: clusterId === undefined };
+    const isEdited = visitor.edited.includes(this.party.self);
+    const how = {
+      keys: [this.key, visitor.key],
+      isOpen: this.directory.isOpen,
+      isListed,
+      isAdded,
+      isEdited,
+      isEarlier: clusterId === undefined,
+    };
     const welcomes = this.welcomes(visitor);
     const result = { welcomes, admits: welcomes && this.admits(visitor), stops: this.hasStopped, stored: this.stored() };
     return { action: 'Visit', f: this.f, visitor: visitor.f, how, seen: { result } };
   }
 
   private welcomes({ party }: Host): boolean {
-    const acceptor = new Acceptor(this.party, (visitor) => this.directory.meet(visitor));
+    const acceptor = new Acceptor({ ...this.party, memory: this.directory }, (visitor) => this.directory.meet(visitor));
     const dialer = new Dialer(party, this.party.self);
     const say = (text: string) => dialer.take(Buffer.from(acceptor.take(Buffer.from(text)).text));
     const next = say(dialer.hello);
@@ -107,11 +125,11 @@ class Host {
   }
 }
 
-function meeting(random: Random): readonly Line[] {
+function meeting(random: Random, founders: readonly string[]): readonly Line[] {
   const [first, second, isOpen] = [random.pick(NAMES), random.pick(NAMES), random.chance(0.5)];
-  if (first === second) return meeting(random);
+  if (first === second) return meeting(random, founders);
   const key = random.below(2);
-  const [a, b] = [new Host(random, first, isOpen, key), new Host(random, second, isOpen, key)];
+  const [a, b] = [new Host(random, first, isOpen, key, founders), new Host(random, second, isOpen, key, founders)];
   const loads = [a, b].map((host) => ({ action: 'Load', f: host.f, ...host.stored() }));
   return [...loads, a.lead(3, NAMES.slice(random.below(3))), b.receive(a), a.receive(b)];
 }
@@ -125,9 +143,14 @@ async function opening(name: string, settings: string): Promise<Line> {
   return { action: 'Open', f: 1, name, settings, seen: { result: { opens } } };
 }
 
-it('300 random pairs of servers admit or refuse each other, and store ids, as Visitors.tla specifies', async () => {
-  const random = randomOf(SEED, 'folders');
-  const lines = Array.from({ length: 300 }, () => meeting(random)).flat();
-  for (const name of 'aba') for (const settings of ['raft', 'pull-raft']) lines.push(await opening(name, settings));
-  expectValid('spec/safeguards/TraceClusterIdentity.tla', { Folders: FOLDERS }, [[{ action: 'Restart', seen: { result: [] } }, ...lines]]);
-});
+it.each(['abc', 'a'])(
+  '600 random pairs of servers admit or refuse each other, and store ids, as Visitors.tla specifies (first members: %s)',
+  async (first) => {
+    const random = randomOf(SEED, 'folders');
+    const lines = Array.from({ length: 600 }, () => meeting(random, [...first])).flat();
+    for (const name of 'aba') for (const settings of ['raft', 'pull-raft']) lines.push(await opening(name, settings));
+    expectValid('spec/safeguards/TraceClusterIdentity.tla', { Folders: FOLDERS, First: [...first] }, [
+      [{ action: 'Restart', seen: { result: [] } }, ...lines],
+    ]);
+  },
+);

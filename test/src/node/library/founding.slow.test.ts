@@ -1,0 +1,224 @@
+/** A founder is the only first member of its cluster, so it asks nobody before it starts on an empty folder. */
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
+import { type MemberOptions, PROTOCOLS, replicate, restore } from '../../../../src/node/library/index.ts';
+import type { ServerOptions } from '../../../../src/node/server/options.ts';
+import { startServer } from '../../../../src/node/server/start.ts';
+import { counters } from '../cluster.ts';
+import { useLoopClock } from '../loop-clock.ts';
+
+type Name = 'a' | 'b' | 'c' | 'd' | 'spare';
+type Options = Partial<MemberOptions>;
+
+let scratch = '';
+let ports: readonly number[] = [];
+let logged: string[] = [];
+let failures: Partial<Record<Name, Error>> = {};
+const running: { stop(): Promise<void> }[] = [];
+
+const at = (name: Name): string => `127.0.0.1:${ports[['a', 'b', 'c', 'd', 'spare'].indexOf(name)]}`;
+const folder = (name: string): string => join(scratch, name);
+const stopAll = () => Promise.all(running.splice(0).map((one) => one.stop()));
+const tuning = { heartbeat: 30, election: 300 };
+const SECOND_CLUSTER = { name: 'StoreError', message: expect.stringMatching(/a has taken part before.*second cluster/) };
+
+useLoopClock();
+beforeEach(async () => {
+  [scratch, ports, logged, failures] = [mkdtempSync(join(tmpdir(), 'lockstep-founding-')), await new Ports().any(5), [], {}];
+});
+afterEach(async () => {
+  await stopAll();
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+const optionsOf = (name: Name, more: Options) => ({
+  name,
+  members: { a: at('a') },
+  address: at(name),
+  data: folder(name),
+  ...tuning,
+  timeout: 30_000,
+  log: (line: string) => void logged.push(`${name} logs ${line}`),
+  initial: 0,
+  apply: (sum: number, n: number) => ({ state: sum + n, result: sum + n }),
+  ...more,
+});
+
+async function start(name: Name, more: Options = {}) {
+  const member = await replicate(optionsOf(name, more));
+  member.on('error', (error) => Object.assign(failures, { [name]: error }));
+  running.push(member);
+  return member;
+}
+
+/** Founds a cluster, adds members, and writes 1. */
+async function found(names: readonly Name[], options: Options = {}) {
+  const a = await start('a', options);
+  for (const name of names) {
+    await start(name, options);
+    await a.addMember(name, at(name));
+  }
+  expect(await a.submit(1)).toBe(1);
+  return a;
+}
+
+async function loseFounder(): Promise<void> {
+  await stopAll();
+  renameSync(folder('a'), folder('lost'));
+}
+
+/** Waits until the founder has stopped or has refused a visitor, and returns the failures. */
+async function verdict(refusal: RegExp = /^a logs.*(another cluster|lost what|not told|, and a has)/m): Promise<typeof failures> {
+  await expect.poll(() => failures.a !== undefined || refusal.test(logged.join('\n'))).toBe(true);
+  if (/^a logs.*"level":"error"/m.test(logged.join('\n'))) await expect.poll(() => failures.a).toBeDefined();
+  return failures;
+}
+
+describe.each(PROTOCOLS)('with %s', (protocol) => {
+  it.each(['leader', 'follower', 'removed', 'moved'])(
+    'a wiped founder that has added a member stops when its former cluster reaches it, and stays stopped (it was: %s)',
+    async (role) => {
+      const options = { protocol, key: 'sixteen characters' };
+      const own = { ...options, address: at(role === 'moved' ? 'spare' : 'a') };
+      const a = await found(['b', 'c'], options);
+      if (role === 'follower') await a.transferLeadership('b');
+      if (role === 'removed') await a.removeMember('a');
+      if (role === 'moved') await a.stop().then(async () => (await start('a', own)).changeAddress('a', own.address));
+      await loseFounder();
+      const wiped = await start('a', own);
+      await start('d', { ...options, members: { a: own.address } });
+      await wiped.addMember('d', at('d'));
+      expect(await wiped.submit(10)).toBe(10);
+      await wiped.stop();
+      const restarted = await start('a', own);
+      const [b] = await Promise.all([start('b', options), start('c', options)]);
+      expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
+      await expect(restarted.submit(1)).rejects.toMatchObject({ name: 'StoppedError', mayHaveApplied: false });
+      expect([await b.submit(1), Object.keys(failures)]).toEqual([2, ['a']]);
+      await stopAll();
+      await expect(start('a', own)).rejects.toMatchObject(SECOND_CLUSTER);
+    },
+  );
+
+  it('a wiped founder of startServer stops although its peers do not list the former member', async () => {
+    const serve = async (self: Name, names: readonly Name[]) => {
+      const { data, log } = optionsOf(self, {});
+      const peers = Object.fromEntries(names.map((name) => [name, at(name)]));
+      const one = await startServer({ self, peers, members: ['a'], protocol, data, log, tuning }, counters);
+      running.push(one);
+      void one.failed.then((error) => Object.assign(failures, { [self]: error }));
+      return one.server;
+    };
+    const [, b] = await Promise.all([serve('a', ['a', 'b']), serve('b', ['a', 'b'])]);
+    await expect.poll(() => b.status().clusterId).toBeDefined();
+    await loseFounder();
+    await serve('a', ['a']);
+    await serve('b', ['a', 'b']);
+    expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
+    await stopAll();
+    await expect(serve('a', ['a'])).rejects.toMatchObject(SECOND_CLUSTER);
+  });
+});
+
+it('a wiped founder stops even if it has given the name of the former member to a new member', async () => {
+  await found(['b']);
+  await loseFounder();
+  const [wiped] = await Promise.all([start('a'), start('b', { data: folder('new'), address: at('spare') })]);
+  await wiped.addMember('b', at('spare'));
+  await start('b');
+  expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
+});
+
+it('a wiped founder stops even if its protocol was stored only in the lost folder', async () => {
+  await found(['b'], { protocol: 'multi-paxos' });
+  await loseFounder();
+  await found([]);
+  await start('b');
+  expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
+});
+
+it('a wiped founder without members stops even if its clock was set back', async () => {
+  await found(['b']);
+  await loseFounder();
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(1000);
+  await start('a').finally(() => clock.mockRestore());
+  await start('b');
+  expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
+});
+
+it('a wiped founder without members stops at a new address too, and starts with its data once the file second-cluster is deleted', async () => {
+  await found(['b']);
+  await loseFounder();
+  const members = { a: at('spare') };
+  await found([], { members, address: members.a });
+  await start('b', { members });
+  expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
+  await stopAll();
+  rmSync(join(folder('a'), 'second-cluster'));
+  expect(await (await start('a')).read()).toBe(1);
+});
+
+it('a founder whose folder is back is not stopped by a member of the second cluster', async () => {
+  await found(['b']);
+  await loseFounder();
+  await found(['d']);
+  await stopAll();
+  const [a] = await Promise.all([start('a', { data: folder('lost') }), start('b'), start('d')]);
+  expect([await verdict(), await a.submit(1)]).toEqual([{}, 2]);
+});
+
+it('a founder with members is not stopped by a member of an older cluster that was given its address by mistake', async () => {
+  await found(['b']);
+  await loseFounder();
+  const members = { a: at('spare') };
+  const [a] = await Promise.all([start('a', { members, address: members.a }), start('d', { members })]);
+  await a.addMember('d', at('d'));
+  await start('b', { members });
+  expect([await verdict(), await a.submit(1)]).toEqual([{}, 1]);
+});
+
+it.each([{ cluster: 'other' }, { key: 'another long secret' }])(
+  'a founder with %j is not stopped by the cluster that had its address',
+  async (other) => {
+    const key = 'sixteen characters';
+    await found(['b'], { key });
+    await loseFounder();
+    const a = await found([], { key, ...other });
+    await start('b', { key });
+    expect([await verdict(/^b logs.*(has cluster|have the key)/m), await a.submit(1)]).toEqual([{}, 2]);
+  },
+);
+
+const FORBIDDEN = { name: 'StoreError', message: expect.stringContaining('may not found a cluster') };
+
+it('bootstrap: false refuses a first member with a missing or empty folder, and leaves nothing behind', async () => {
+  const server: ServerOptions = { self: 'a', peers: { a: at('a') }, data: folder('a'), bootstrap: false };
+  await expect(start('a', { bootstrap: false })).rejects.toMatchObject(FORBIDDEN);
+  await expect(startServer(server, counters)).rejects.toMatchObject(FORBIDDEN);
+  expect(existsSync(folder('a'))).toBe(false);
+  mkdirSync(folder('a'));
+  await expect(start('a', { bootstrap: false, isNew: true, members: { a: at('a'), b: at('b') } })).rejects.toMatchObject(FORBIDDEN);
+  expect(readdirSync(folder('a'))).toEqual([]);
+  await found([], { isNew: false });
+});
+
+it('bootstrap: false refuses a folder whose first start was aborted', async () => {
+  await expect(start('a', { members: { a: at('a'), b: at('b') }, signal: AbortSignal.timeout(50) })).rejects.toThrow('abort');
+  await expect(start('a', { bootstrap: false })).rejects.toMatchObject(FORBIDDEN);
+});
+
+it('bootstrap: false allows restore, restarts and joining members, and refuses the restored founder once it is wiped', async () => {
+  await found([]);
+  await loseFounder();
+  const options = { cluster: 'restored', bootstrap: false };
+  await (await restore(folder('lost'), { ...optionsOf('a', {}), ...options })).stop();
+  const [a, b] = await Promise.all([start('a', options), start('b', options)]);
+  await a.addMember('b', at('b'));
+  expect(await b.submit(1)).toBe(2);
+  await stopAll();
+  rmSync(folder('a'), { recursive: true });
+  await expect(start('a', options)).rejects.toMatchObject(FORBIDDEN);
+});
