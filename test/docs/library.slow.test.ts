@@ -98,6 +98,20 @@ test("the README's example prints the documented output and exits", async () => 
   expect(ran).toMatchObject({ status: 0, stdout: `${/console\.log.* \/\/ (.*)/.exec(example('readme.mjs'))?.[1]}\n` });
 });
 
+test('a failure ends the process unless the member has a listener for errors', async () => {
+  const program = `import { replicate } from 'lockstep-consensus';
+    const [, , data] = process.argv;
+    const a = await replicate({ name: 'a', members: { a: '127.0.0.1:7001' }, data, protocol: 'raft', initial: 0, apply: () => JSON.parse('{') });
+    if (data === 'listening') a.on('error', () => console.log('failed'));
+    await a.submit(1).catch(() => {});`;
+  const { cwd } = await project.place('failing.mjs', program, 'raft');
+  const runs = ['listening', 'deaf'].map((data) => spawnSync(process.execPath, ['failing.mjs', data], { cwd, encoding: 'utf8' }));
+  expect(runs).toMatchObject([
+    { status: 0, stdout: 'failed\n' },
+    { status: 1, stderr: expect.stringContaining('ApplyError') },
+  ]);
+});
+
 test('the todo.ts example survives kill -9 of the leader, and adds a fourth member', async () => {
   const { start, spare } = await project.place('todo.ts', example('todo.ts'), 'raft');
   const first = NAMES.map((name) => start(name));

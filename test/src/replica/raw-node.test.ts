@@ -65,6 +65,18 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
   });
 });
 
+it('a MultiPaxos leader refuses a name that shares the ballots of a removed member in `others`', () => {
+  const accepts = (others: readonly string[]): boolean => {
+    const node = createRawNode({ name: 'a', members: ['a'], protocol: 'multi-paxos', others });
+    for (let n = 0; n < 30; n++) {
+      node.tick(100);
+      while (node.ready() !== undefined) node.advance();
+    }
+    return node.change({ type: 'AddLearner', j: 'Aa' }).accepted;
+  };
+  expect([accepts([]), accepts(['BB'])]).toEqual([true, false]);
+});
+
 it('misusing the RawNode API, such as proposing a non-string value, throws an error that explains the mistake', () => {
   const options = { name: 'a', members: ['a'] };
   expect(() => createRawNode({ ...options, stored: [['mine', '1']] })).toThrow('no replica wrote the record "mine"');

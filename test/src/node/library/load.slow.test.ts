@@ -142,3 +142,12 @@ it.each(PROTOCOLS)('a %s leader can transfer leadership while clients keep writi
   await Promise.all(writers);
   expect((await cluster.leader()).name).toBe(successor);
 });
+
+it('a command and a result can have 2^22 characters as JSON, and the initial state 2^24, but no more', async () => {
+  const text = (characters: number): string => 'x'.repeat(characters - '""'.length);
+  const echo = { initial: text(2 ** 24), apply: (state: string, result: string) => ({ state, result }) };
+  const b = createTestCluster(echo).member('b');
+  expect((await b.submit(text(2 ** 22))).length).toBe(2 ** 22 - 2);
+  await expect(b.submit(text(2 ** 22 + 1))).rejects.toThrow(`${2 ** 22}`);
+  expect(() => createTestCluster({ ...echo, initial: text(2 ** 24 + 1) })).toThrow(`${2 ** 24}`);
+});

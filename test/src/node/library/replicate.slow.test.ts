@@ -1,5 +1,6 @@
 /** Members with real folders and connections. */
-import fs, { mkdtempSync, rmSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import fs, { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -174,6 +175,39 @@ it('starting with a `members` list that does not match the cluster fails with ad
   expect(await again.submit('x')).toBe(0);
 });
 
+it('replicate() refuses a folder that is in use, belongs to another member or protocol, or is damaged', async () => {
+  const options = { members: first('a'), data: join(scratch, 'a') };
+  const refusal = (words: string) => ({ name: 'StoreError', message: expect.stringContaining(words) });
+  const a = await start('a', options);
+  await expect(start('a', options)).rejects.toMatchObject(refusal('in use'));
+  await a.stop();
+  await expect(start('b', options)).rejects.toMatchObject(refusal('belongs to a, not to b'));
+  await expect(start('a', { ...options, protocol: 'pull-raft' })).rejects.toMatchObject(refusal('cannot change to pull-raft'));
+  writeFileSync(join(options.data, 'server.json'), '{}');
+  await expect(start('a', options)).rejects.toMatchObject(refusal('damaged'));
+});
+
+it('the first start waits for the last member although a majority runs, unless isNew is set', async () => {
+  let logged = '';
+  await start('a', { isNew: true });
+  const b = start('b', { log: (line) => (logged += line) });
+  await expect.poll(() => logged).toContain('waiting for c');
+  await start('c', { isNew: true });
+  expect(await (await b).submit('x')).toBe(0);
+});
+
+it('after the state has shrunk, saving the whole state frees the space of its earlier snapshot', async () => {
+  const a = await start('a', { members: first('a'), apply: (_, item) => ({ state: [item], result: 0 }) });
+  const sizeOf = (file: string): number => statSync(join(scratch, 'a', file), { throwIfNoEntry: false })?.size ?? 0;
+  const bytes = (): number => readdirSync(join(scratch, 'a')).reduce((sum, file) => sum + (file.startsWith('chunk') ? sizeOf(file) : 0), 0);
+  await a.submit(randomBytes(500_000).toString('hex'));
+  await a.snapshot();
+  await a.submit('x');
+  expect(bytes()).toBeGreaterThan(500_000);
+  await a.snapshot();
+  await expect.poll(bytes).toBeLessThan(10_000);
+});
+
 it('an abort signal cancels the wait for the other members at the first start', async () => {
   await expect(start('a', { signal: AbortSignal.timeout(50) })).rejects.toMatchObject({
     name: 'AbortError',
@@ -198,7 +232,10 @@ it('a member that is stopped finishes the calls that it has accepted, and refuse
   await expect(a.submit('z')).rejects.toMatchObject({ name: 'StoppedError', mayHaveApplied: false });
   expect(await Promise.all(calls)).toEqual([0, 1]);
   await stopped;
-  expect(await b.read()).toEqual(['x', 'y']);
+  expect([await b.read(), b.status.voters]).toEqual([
+    ['x', 'y'],
+    ['a', 'b', 'c'],
+  ]);
 });
 
 it('unsent calls fail with StoppedError when their member stops', async () => {
@@ -218,6 +255,7 @@ it.each<[Record<string, unknown>, string]>([
   [{ data: undefined }, 'data must be the path'],
   [{ tls: { cert: 'a.crt', key: 'a.key', ca: 'ca.crt' } }, 'not their paths'],
   [{ bootstrap: 'false' }, 'bootstrap must be true or false'],
+  [{ address: '0.0.0.0:7001' }, 'without authentication'],
   [{ timeout: 0 }, 'timeout must be'],
   [{ apply: async () => ({ state: [] }) }, 'apply must not be async'],
 ])('replicate() rejects the invalid options %j', async (options, message) => {

@@ -103,6 +103,35 @@ it('restore() loads an exported snapshot into an empty folder and migrates its s
   expect(await (await kept(replicate(second))).read()).toEqual([...items, 'migrated']);
 });
 
+it.each(PROTOCOLS)(
+  'a restored %s folder has a command that timed out in its log, and lacks the commands that never reached it',
+  async (protocol) => {
+    const old = (name: string) => kept(replicate({ ...options('old', name, 'abc', protocol), election: 1000 }));
+    const [a, b, c] = await Promise.all([old('a'), old('b'), old('c')]);
+    await c.submit('x');
+    await c.read();
+    await c.stop();
+    await a.transferLeadership('a');
+    await a.submit('y');
+    await b.stop();
+    await expect(a.submit('late', { timeout: 300 })).rejects.toMatchObject({ name: 'TimeoutError', mayHaveApplied: true });
+    await stopAll();
+    const stateOf = async (name: string) => (await kept(restore(join(scratch, 'old', name), options('new', name, name)))).read();
+    expect(await stateOf('a')).toEqual(['x', 'y', 'late']);
+    expect(await stateOf('c')).toEqual(['x']);
+  },
+);
+
+it('a folder whose apply() was not deterministic can be restored only with digests: false', async () => {
+  const old = options('old', 'a');
+  const a = await kept(replicate({ ...old, apply: (items: string[], item: string) => list.apply(items, item + Math.random()) }));
+  for (const item of 'xy') await a.submit(item);
+  await stopAll();
+  await expect(restore(old.data, options('new', 'a'))).rejects.toMatchObject({ name: 'DivergenceError' });
+  await (await restore(old.data, { ...options('new', 'a'), digests: false })).stop();
+  expect(await (await kept(replicate(options('new', 'a')))).read()).toEqual(['x', 'y']);
+});
+
 it('the snapshot of a cluster without commands contains its initial state', async () => {
   const file = join(scratch, 'snapshot');
   await createTestCluster({ ...list, initial: ['first'] })
