@@ -14,8 +14,8 @@ Twins == Cluster(1, {"a", "b", "c"}, "raft") \cup Cluster(2, {"b", "c"}, "raft")
 \* d joined later, and its name has a second folder. e runs another protocol.
 Latecomers == Cluster(1, {"a", "b", "d"}, "raft") \cup Cluster(2, {"d"}, "raft") \cup Cluster(3, {"e"}, "pull-raft")
 
-\* The founder a has lost its folder. Its second cluster uses the name b again.
-Refounded == Cluster(1, {"a", "b", "c"}, "raft") \cup Cluster(2, {"a", "b", "d"}, "raft")
+\* The founder a has lost its folder. Its second cluster uses the same names.
+Refounded == Cluster(1, {"a", "b", "c"}, "raft") \cup Cluster(2, {"a", "b", "c"}, "raft")
 
 VotersOf(f) == IF f.cluster = 1 \/ f.name \in FirstMembers THEN FirstMembers ELSE {f.name}
 

@@ -1,5 +1,6 @@
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { read } from '../../core/index.ts';
+import { createdAt } from './disk/identity.ts';
 
 /** Decides whether two servers belong to the same cluster (docs/adr/0043-cluster-identity.md). */
 
@@ -16,15 +17,6 @@ export interface Roster {
 export function newClusterId(term: number): string {
   return `${term.toString(16).padStart(14, '0')}-${randomBytes(12).toString('hex')}`;
 }
-
-/** A UUID of version 7, which begins with its creation time in milliseconds. */
-export function newFolderId(time: number): string {
-  const digits = Math.floor(time).toString(16).padStart(12, '0');
-  return `${digits.slice(0, 8)}-${digits.slice(8)}-7${randomUUID().slice(15)}`;
-}
-
-/** Sorts by age. The random ids of earlier releases count as the oldest. */
-const createdAt = (id = ''): string => (id.charAt(14) === '7' ? id.slice(0, 13) : '');
 
 const knows = ({ folders }: Roster, name: string): boolean => Object.hasOwn(folders, name);
 

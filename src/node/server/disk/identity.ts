@@ -1,8 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { read } from '../../../core/index.ts';
-import { newFolderId } from '../cluster-identity.ts';
 import { messageOf } from '../world/errors.ts';
 import { syncFolder } from './files.ts';
 
@@ -130,6 +130,15 @@ export function writeIdentity(folder: string, { clusterId, replaced = {}, ...ide
   const said = JSON.stringify({ ...identity, peers: { ...identity.peers, [CLUSTER_ID]: clusterId, ...obsolete } }, undefined, 2);
   writeDurably(folder, file, `${said}\n${sealOf(said)}\n`);
 }
+
+/** A UUID of version 7, which begins with its creation time in milliseconds. */
+export function newFolderId(time: number): string {
+  const digits = Math.floor(time).toString(16).padStart(12, '0');
+  return `${digits.slice(0, 8)}-${digits.slice(8)}-7${randomUUID().slice(15)}`;
+}
+
+/** Returns a key that sorts folder ids by age. The random ids of earlier releases count as the oldest. */
+export const createdAt = (id = ''): string => (id.charAt(14) === '7' ? id.slice(0, 13) : '');
 
 /** Creates and stores the identity of a new folder. */
 export function newIdentity(folder: string, server: string, agreed: Readonly<Record<string, string>>, file: string = FILE): Identity {
