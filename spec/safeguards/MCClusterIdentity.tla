@@ -15,7 +15,7 @@ Twins == Cluster(1, {"a", "b", "c"}, "raft") \cup Cluster(2, {"b", "c"}, "raft")
 Latecomers == Cluster(1, {"a", "b", "d"}, "raft") \cup Cluster(2, {"d"}, "raft") \cup Cluster(3, {"e"}, "pull-raft")
 
 \* The founder a has lost its folder. Its second cluster uses the same names.
-Refounded == Cluster(1, {"a", "b", "c"}, "raft") \cup Cluster(2, {"a", "b", "c"}, "raft")
+Refounded == {[name |-> name, cluster |-> n, created |-> n, settings |-> "raft"] : name \in {"a", "b", "c"}, n \in 1 .. 2}
 
 VotersOf(f) == IF f.cluster = 1 \/ f.name \in FirstMembers THEN FirstMembers ELSE {f.name}
 
