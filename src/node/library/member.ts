@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { asGiven } from '../../core/assert.ts';
 import type { Role, View } from '../../replica/contract/runnable.ts';
+import { membersOf } from '../../replica/elections.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { type Embedded, leaderless } from '../server/create-server.ts';
 import { type Directory, isAddress } from '../server/directory.ts';
@@ -214,9 +215,9 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return Object.fromEntries(this.names.map((name) => [name, known.get(name)]));
   }
 
+  /** A voter whose removal is not complete still counts, because a majority may need it. */
   private get names(): readonly string[] {
-    const { voters, learners } = this.status;
-    return [...voters, ...learners];
+    return this.seen === undefined ? [] : membersOf(this.seen.view);
   }
 
   /** Whether any command of this member is still unanswered. */
