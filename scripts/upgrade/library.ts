@@ -23,9 +23,9 @@ class Members {
 
   /** Starts a member, and waits until one of its commands is acknowledged. */
   async start(name: string, clone: string): Promise<void> {
-    const { protocol, folder, port } = this.plan;
+    const { protocol, folder, port, to, version } = this.plan;
     const members = Object.fromEntries(NAMES.map((one, n) => [one, `127.0.0.1:${port + n}`]));
-    const setup: Setup = { clone, name, members, protocol, data: join(folder, name) };
+    const setup: Setup = { clone, version: clone === to ? version : 1, name, members, protocol, data: join(folder, name) };
     const child = fork(new URL('./member.ts', import.meta.url), [JSON.stringify(setup)]);
     this.children.set(name, child);
     let hasWritten = false;
@@ -76,7 +76,7 @@ async function upgrade(members: Members, { from, to, random }: Plan): Promise<vo
   }
 }
 
-async function faultsIn(members: Members): Promise<readonly string[]> {
+async function faultsIn(members: Members, { version }: Plan): Promise<readonly string[]> {
   await Promise.all(NAMES.map((name) => members.ask(name, 'finish')));
   const answers = await Promise.all(NAMES.map((name) => members.ask(name, 'read')));
   const state = answers[0]?.state;
@@ -85,6 +85,7 @@ async function faultsIn(members: Members): Promise<readonly string[]> {
     ...(robbed.length > 0 ? [`${robbed.length} writers lost acknowledged commands`] : []),
     ...(state?.misplaced === 0 ? [] : [`${state?.misplaced} commands followed a lost or repeated one`]),
     ...(answers.every((answer) => isDeepStrictEqual(answer?.state, state)) ? [] : ['the members have different states']),
+    ...(answers.every((answer) => answer?.version === version) ? [] : ['the state was not migrated']),
     ...identityFaults(answers.map((answer) => answer?.clusterId)),
   ];
 }
@@ -92,8 +93,9 @@ async function faultsIn(members: Members): Promise<readonly string[]> {
 export async function upgradeLibrary(plan: Plan): Promise<Outcome> {
   const members = new Members(plan);
   const faults = await upgrade(members, plan)
-    .then(() => faultsIn(members))
+    .then(() => faultsIn(members, plan))
     .catch((error) => [String(error)]);
   await Promise.all(NAMES.map((name) => members.end(name, 'SIGKILL')));
-  return { summary: `${[...members.acknowledged.values()].reduce((sum, n) => sum + n, 0)} commands acknowledged`, faults };
+  const total = [...members.acknowledged.values()].reduce((sum, n) => sum + n, 0);
+  return { summary: `${total} commands acknowledged${plan.version > 1 ? ', with a change of codecs' : ''}`, faults };
 }

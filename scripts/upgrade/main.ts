@@ -1,7 +1,7 @@
 /**
  * Upgrades real clusters one server at a time under load, and checks that no acknowledged write is lost: `npm run upgrade-check -- --from CLONE`,
  * where CLONE is a built clone of an earlier release. Runs take turns among the protocols; the seed decides the order, the signals and the leaders.
- * The clusters run the store, or with `--library` a program that uses `replicate`.
+ * The clusters run the store, or with `--library` a program that uses `replicate`. With odd seeds, that program also changes its codec.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -132,7 +132,15 @@ async function upgradeStore({ from, protocol, folder, port, random }: Plan): Pro
 async function run(from: string, seed: number): Promise<boolean> {
   const protocol = PROTOCOLS[seed % PROTOCOLS.length] ?? 'raft';
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-'));
-  const plan = { from, to: values.to, protocol, folder, port: Number(values.port), random: randomOf(seed, 'upgrade') };
+  const plan = {
+    from,
+    to: values.to,
+    version: 1 + (seed % 2),
+    protocol,
+    folder,
+    port: Number(values.port),
+    random: randomOf(seed, 'upgrade'),
+  };
   const { summary, faults } = await (values.library ? upgradeLibrary : upgradeStore)(plan);
   const outcome = faults.length === 0 ? 'nothing lost, one cluster id' : `FAILED: ${faults.join('; ')}; the data is in ${folder}`;
   console.log(`seed ${seed}, ${protocol}: ${summary}; ${outcome}`);

@@ -5,6 +5,8 @@ import type { Random } from '../../src/replica/random.ts';
 export interface Plan {
   readonly from: string;
   readonly to: string;
+  /** The version of the library's state machine after the upgrade. */
+  readonly version: number;
   readonly protocol: ProtocolName;
   readonly folder: string;
   readonly port: number;
