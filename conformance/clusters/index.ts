@@ -12,7 +12,8 @@ export { isStepRule } from './raft-kit/rules.ts';
 export { explorerLink } from './raft-kit/run-module.ts';
 export { Search as RaftSearch } from './raft-kit/search.ts';
 export { SITUATIONS } from './simulation/checks/findings.ts';
-export { emptyTally, type Tally, unreached } from './simulation/index.ts';
+export { emptyTally, missingPairs, type Tally, unreached } from './simulation/index.ts';
+export { requiredPairs } from './simulation/pairs.ts';
 export type { RunOptions } from './simulation/run.ts';
 export {
   addTally,

@@ -14,7 +14,9 @@ import {
   type LogOptions,
   loadMachine,
   mergeResults,
+  missingPairs,
   type RunOptions,
+  requiredPairs,
   SITUATIONS,
   type SimulationResult,
   type SimulationVerdict,
@@ -42,6 +44,7 @@ interface Flags {
   readonly nodes: number | 'mixed';
   readonly machine?: string;
   readonly requireCoverage?: boolean;
+  readonly requirePairs?: boolean;
   readonly groups: number;
   readonly without: readonly FaultKind[];
   readonly validate: number;
@@ -81,15 +84,21 @@ export function registerSimulate(program: Command, host: Host): void {
     .option('--nodes <n>', 'number of servers, or mixed: 5 in every third seed, otherwise 3', nodeCount, 3)
     .option('--machine <file>', 'run your own state machine for replicate; the file exports machine and command')
     .option('--groups <n>', 'number of consensus groups that the keys are divided among', positiveInteger('--groups'), 1)
-    .option('--without <kinds>', `do not inject these faults; a comma-separated list from ${FAULT_KINDS.join(',')}`, kindList, [])
+    .option(
+      '--without <kinds>',
+      `do not inject these faults and operations; a comma-separated list from ${FAULT_KINDS.join(',')}`,
+      kindList,
+      [],
+    )
     .option(
       '--validate <n>',
-      'run trace validation on every n-th seed, as lockstep validate does, unless an old folder came back in it; 0 turns it off',
+      'run trace validation on every n-th seed, as lockstep validate does, unless an old folder came back in it or its leases were mixed; 0 turns it off',
       naturalNumber('--validate'),
       VALIDATE,
     )
     .option('--trace <dir>', "write the servers' trace logs to this folder, one subfolder per run, for lockstep validate")
     .option('--require-coverage', 'exit with 21 if one of the counted situations never occurred with a protocol')
+    .option('--require-pairs', 'exit with 21 if a pair of features, operations or faults never overlapped; needs all protocols')
     .option('--minimize', 'after a failure, search for a smaller run that fails in the same way')
     .option('--workers <n>', 'number of seeds to simulate in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .addOption(shardOption())
@@ -131,6 +140,8 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const { io } = host;
   const machine = flags.machine === undefined ? undefined : resolve(io.cwd, flags.machine);
   const firsts = optionsOf(argument, flags, machine);
+  if (flags.requirePairs === true && (argument !== 'all' || machine !== undefined || flags.groups > 1 || flags.without.length > 0))
+    throw usageError('--require-pairs needs every feature, so leave out the protocol, --machine, --groups and --without');
   if (machine !== undefined && !existsSync(machine)) throw usageError(`--machine: there is no file ${machine}`);
   if (machine !== undefined) await loadMachine(machine);
   else if (argument === 'all' && isUserProject(io.cwd))
@@ -146,10 +157,10 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const tallies = new Map<string, Tally>(firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]));
   const resultOf = (complete: boolean, story?: Story): SimulationResult => {
     const all = [...tallies.values()];
-    const requiresCoverage = flags.requireCoverage === true;
+    const [requiresCoverage, requiresPairs] = [flags.requireCoverage === true, flags.requirePairs === true];
     // Only the merged shards must cover every situation.
-    const verdict = verdictOf(all, complete, requiresCoverage && flags.shard === undefined);
-    return { verdict, tallies: all, complete, requiresCoverage, seconds: seconds(), command: shellLine(host.argv), story };
+    const verdict = verdictOf(all, complete, requiresCoverage && flags.shard === undefined, requiresPairs && flags.shard === undefined);
+    return { verdict, tallies: all, complete, requiresCoverage, requiresPairs, seconds: seconds(), command: shellLine(host.argv), story };
   };
   const line = statusLine(io, (left) => {
     const [done, steps] = [sumOf([...tallies.values()], (t) => t.seeds), sumOf([...tallies.values()], (t) => t.steps)];
@@ -214,12 +225,14 @@ function simulationText(result: SimulationResult, withColors: boolean): string {
   const kinds = [...new Set(tallies.flatMap((t) => Object.keys(t.faults)))].sort();
   const faults = table([['faults', ...tallies.map((t) => t.protocol)], ...kinds.map((kind) => row(kind, (t) => t.faults[kind] ?? 0))]);
   const situations = table([['situations', ...head.slice(1)], ...SITUATIONS.map((name) => row(name, (t) => t.situations[name] ?? 0))]);
+  const pairs = requiredPairs().length;
   const bold = ([first = '', ...others]: readonly string[]): readonly string[] => [colors.bold(first), ...others];
   const failure = story === undefined ? [] : storyText(story, withColors);
   return joinBlocks([
     bold(runs),
     bold(faults),
     bold(situations),
+    [`${grouped(pairs - missingPairs(tallies).length)} of ${grouped(pairs)} pairs of features, operations and faults overlapped.`],
     failure,
     [`Repeat: ${command}`, `${claim(result)} (${duration(seconds)})`],
   ]);
@@ -236,11 +249,12 @@ function storyText({ failure, command, explorer, account }: Story, withColors: b
   ];
 }
 
-export function claim({ verdict, tallies, complete, requiresCoverage }: SimulationResult): string {
+export function claim({ verdict, tallies, complete, requiresCoverage, requiresPairs }: SimulationResult): string {
   const [steps, seeds] = [sumOf(tallies, (t) => t.steps), sumOf(tallies, (t) => t.seeds)];
   const [validated, failed] = [sumOf(tallies, (t) => t.validated), sumOf(tallies, (t) => t.failures.length)];
   const bounds = `${counted(steps, 'step')} of ${tallies.map((t) => t.protocol).join(', ')} over ${counted(seeds, 'seed')}`;
   const missed = tallies.flatMap((t) => (unreached(t).length === 0 ? [] : [`${t.protocol} never reached ${unreached(t).join(', ')}`]));
+  const apart = requiresPairs ? missingPairs(tallies) : [];
   switch (verdict) {
     case 'ok':
       return validated === 0
@@ -252,6 +266,8 @@ export function claim({ verdict, tallies, complete, requiresCoverage }: Simulati
       return `Not shown: ${counted(failed, 'seed')} failed, in ${bounds}.`;
     case 'incomplete':
       if (complete && requiresCoverage && missed.length > 0) return `Not shown: ${missed.join('; ')}, in ${bounds}. Try more seeds.`;
+      if (complete && apart.length > 0)
+        return `Not shown: ${counted(apart.length, 'pair')} never overlapped, such as ${apart.slice(0, 8).join(', ')}, in ${bounds}. Try more seeds.`;
       return complete
         ? `Not shown: a protocol elected no leader, answered no client, or had no fault, in ${bounds}.`
         : `Not shown: the run stopped early, after ${bounds}.`;
@@ -269,7 +285,8 @@ function simulationReport(result: SimulationResult): Report {
       const explorer = details === '' ? undefined : story?.explorer;
       return problemFinding(of, 'failed', { rule: failure.kind, message, details, explorer });
     }
-    const isShown = result.verdict === 'ok' || verdictOf([tally], complete, result.requiresCoverage) === 'ok';
+    const lacksPairs = result.requiresPairs && missingPairs(tallies).length > 0;
+    const isShown = result.verdict === 'ok' || (!lacksPairs && verdictOf([tally], complete, result.requiresCoverage) === 'ok');
     return isShown ? { ...of, verdict: 'passed' } : problemFinding(of, 'error', { rule: 'incomplete', message: claim(result) });
   });
   return { findings, claim: claim(result), command };

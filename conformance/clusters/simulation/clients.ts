@@ -4,8 +4,9 @@ import { read } from '../../../src/core/index.ts';
 import type { Result, Server, SessionRequest } from '../../../src/node/server/server.ts';
 import type { Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { Store } from '../../../src/node/store/kv/data/store.ts';
+import { formats } from '../../../src/node/store/kv/formats.ts';
 import { keyStore } from '../../../src/node/store/kv/key-store.ts';
-import type { KeyOp, KvOp, KvResponse, StoreOp } from '../../../src/node/store/kv/operations.ts';
+import type { KeyOp, KvResponse, StoreOp } from '../../../src/node/store/kv/operations.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import { judgeHistory, violationText } from '../linearizability/index.ts';
 import { keyValueModel } from '../linearizability/key-value.ts';
@@ -20,14 +21,26 @@ import type { Node } from './servers.ts';
 /** The limit of the linearizability search, per key. */
 const MAX_CONFIGURATIONS = 50_000;
 
+type Op = KeyOp | Extract<StoreOp, { readonly type: 'put' }>;
+
+/** The key that expires beside this one, in the same group. Only the `Replay` judges it, because the history's model has no time. */
+const expiring = (key: string): string => `${key}-expires`;
+
+/** Version 1 of the store knows only the first log format, which has no expiry. */
 export function storeSubject(keys: readonly string[]): Subject<Store, StoreOp, KvResponse> {
-  const decode = (x: unknown): StoreOp | undefined => {
+  const decode = (x: unknown, version: number): StoreOp | undefined => {
     const op = keyStore.decode(x);
-    return op && withExtras(op, read.peek(x, 'ticket'), read.peek(x, 'padding'));
+    return op && formats.of(op) <= version ? withExtras(op, read.peek(x, 'ticket'), read.peek(x, 'padding')) : undefined;
   };
+  const all = [...keys, ...keys.map(expiring)];
   return {
-    app: () => ({ ...keyStore, decode }),
-    contents: (value) => Object.fromEntries(keys.map((key) => [key, keyStore.machine.query(value, { type: 'get', key })])),
+    lastVersion: formats.latest,
+    app: (latest) => ({
+      ...keyStore,
+      decode: (x) => decode(x, latest),
+      formats: latest === formats.latest ? formats : { ...formats, latest, probe: { type: 'get', key: '' } },
+    }),
+    contents: (value, time) => Object.fromEntries(all.map((key) => [key, keyStore.machine.query(value, { type: 'get', key }, time)])),
     tickets: (op) => [Number(read.peek(op, 'ticket'))],
     results: (response) => [response],
   };
@@ -40,11 +53,11 @@ function withExtras<O>(op: O, ticket: unknown, padding: unknown): O {
 /** A recorded operation. `answer` is set when the answer arrives. */
 interface Asked {
   readonly client: string;
-  readonly op: KeyOp;
+  readonly op: Op;
   readonly asked: number;
   readonly call: Call;
   /** The operation with its ticket and its padding. */
-  readonly sent: KeyOp;
+  readonly sent: Op;
   answer?: { readonly at: number; readonly response: KvResponse };
   /** Set if the server has confirmed that the operation was not executed. */
   isVoid?: true;
@@ -59,6 +72,7 @@ interface Work {
   readonly pause: number;
   /** See `Mix.padding`. */
   readonly padding: number;
+  readonly hasExpiry: boolean;
 }
 
 /** The state of a client's own session. */
@@ -105,7 +119,8 @@ export class Clients implements Workload {
   }
 
   judge(): boolean {
-    const history = this.record.filter((o) => o.isVoid === undefined);
+    const keys = this.work.keys.flat();
+    const history = this.record.flatMap(({ op, ...o }) => (o.isVoid || op.type === 'put' || !keys.includes(op.key) ? [] : { ...o, op }));
     const { violations, incomplete } = judgeHistory(keyValueModel, history, { limit: MAX_CONFIGURATIONS });
     const [first] = violations;
     if (first !== undefined) throw new Violation('safety', 'Linearizable', violationText(first));
@@ -163,7 +178,7 @@ export class Clients implements Workload {
     });
   }
 
-  private begin(client: Client, op: KeyOp): void {
+  private begin(client: Client, op: Op): void {
     const call = this.cluster.begin(client.group, client.name);
     const sent = withExtras(op, call.ticket, ' '.repeat(op.type !== 'get' && call.ticket % 5 === 0 ? this.work.padding : 0));
     const asked: Asked = { client: client.name, op, asked: ++this.moment, call, sent };
@@ -173,13 +188,17 @@ export class Clients implements Workload {
   }
 
   /** Picks a random operation. Every written value is unique, so a read identifies the write that it saw. */
-  private anyOp(group: number): KeyOp {
+  private anyOp(group: number): Op {
     const { random } = this;
     const keys = this.work.keys[group] ?? [];
     const key = keys[random.below(keys.length)] ?? '';
     this.values += 1;
     const value = String(this.values * 1000);
     const kind = random.below(10);
+    if (this.work.hasExpiry && random.chance(0.4)) {
+      const due = { after: 1 + random.below(this.work.pause) };
+      return kind < 6 ? { type: 'get', key: expiring(keys[0] ?? '') } : { type: 'put', key: expiring(keys[0] ?? ''), value, due };
+    }
     if (kind < 4) return { type: 'get', key };
     if (kind < 6) return { type: 'set', key, value, ...(random.chance(0.2) ? { when: 'absent' as const } : {}) };
     if (kind < 8) return { type: 'increment', key, by: 1 };
@@ -200,7 +219,7 @@ export class Clients implements Workload {
     const { asked: turn, session } = client;
     const isInTime = (): boolean => client.asked === turn && client.waiting === asked;
     this.machines.tell(client.server, (node) => {
-      const server = asGiven<Server<KvOp, KvResponse>>(node.server);
+      const server = asGiven<Server<Op, KvResponse>>(node.server);
       if (asked.op.type === 'get') countRead(this.cluster, client.group, client.server);
       if (!client.ownsSession || asked.op.type === 'get')
         server.submit(asked.sent, (result) => isInTime() && this.onResult(client, asked, result));
@@ -269,7 +288,7 @@ export class Clients implements Workload {
 }
 
 /** Builds the next request: a registration if the client has no session, and otherwise the command with its serial number. */
-function requestOf({ name, sessions, session }: Client, { sent: op }: Asked): SessionRequest<KvOp> {
+function requestOf({ name, sessions, session }: Client, { sent: op }: Asked): SessionRequest<Op> {
   if (session === undefined) return { client: `${name}.${sessions}` };
   const { client, id, serial } = session;
   return { client, command: { session: id, serial, lowest: serial, op } };

@@ -1,6 +1,7 @@
 import { FAULT_KINDS } from '../../../src/node/server/simulation/faults.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { type Found, SITUATIONS } from './checks/findings.ts';
+import { requiredPairs } from './pairs.ts';
 import type { RunReport } from './run.ts';
 
 export type { Found } from './checks/findings.ts';
@@ -22,6 +23,8 @@ export interface Tally {
   readonly faults: Readonly<Record<string, number>>;
   /** How often each of the `SITUATIONS` occurred, even if it never did. */
   readonly situations: Readonly<Record<string, number>>;
+  /** For each pair of features, operations and faults, the number of seeds in which it overlapped. */
+  readonly pairs: Readonly<Record<string, number>>;
   /** The number of seeds in which an old folder came back. */
   readonly rolledBack: number;
   /** The number of seeds whose logs were validated against the specification. `explained` counts the actions in those logs. */
@@ -45,7 +48,7 @@ export interface Failure extends Found {
 export function emptyTally(protocol: ProtocolName): Tally {
   const none = { seeds: 0, steps: 0, time: 0, elections: 0, committed: 0, answered: 0, unanswered: 0, validated: 0, explained: 0 };
   const situations = Object.fromEntries(SITUATIONS.map((name) => [name, 0]));
-  return { protocol, ...none, faults: {}, situations, rolledBack: 0, unjudged: [], idle: [], failures: [] };
+  return { protocol, ...none, faults: {}, situations, pairs: {}, rolledBack: 0, unjudged: [], idle: [], failures: [] };
 }
 
 /** Returns the tally of one run. @param explained the number of validated actions, or undefined if the logs were not validated */
@@ -59,6 +62,7 @@ export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: n
     explained: explained ?? 0,
     faults: Object.fromEntries(FAULT_KINDS.map((kind) => [kind, report.faults.get(kind) ?? 0])),
     situations: Object.fromEntries(SITUATIONS.map((name) => [name, report.situations.get(name) ?? 0])),
+    pairs: Object.fromEntries(requiredPairs().map((pair) => [pair, Number(report.pairs.has(pair))])),
     rolledBack: report.faults.has('old-folder') ? 1 : 0,
     unjudged: report.isUnjudged ? [seed] : [],
     idle: isIdle ? [seed] : [],
@@ -79,6 +83,11 @@ export function unreached({ protocol, situations }: Tally): readonly string[] {
   return SITUATIONS.filter((name) => situations[name] === 0 && (name !== 'entries-from-follower' || protocol === 'pull-raft'));
 }
 
+/** The pairs that overlapped with no protocol. */
+export function missingPairs(tallies: readonly Tally[]): readonly string[] {
+  return requiredPairs().filter((pair) => !tallies.some(({ pairs }) => (pairs[pair] ?? 0) > 0));
+}
+
 /** Adds two tallies. The lists of seeds stay sorted. */
 export function added(a: Tally, b: Tally): Tally {
   return {
@@ -94,6 +103,7 @@ export function added(a: Tally, b: Tally): Tally {
     explained: a.explained + b.explained,
     faults: summed(a.faults, b.faults),
     situations: summed(a.situations, b.situations),
+    pairs: summed(a.pairs, b.pairs),
     rolledBack: a.rolledBack + b.rolledBack,
     unjudged: sorted(a.unjudged, b.unjudged),
     idle: sorted(a.idle, b.idle),

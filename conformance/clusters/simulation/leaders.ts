@@ -1,6 +1,6 @@
 import type { Random } from '../../../src/replica/random.ts';
 import { anyOf, type Cluster, leadersOf } from './cluster.ts';
-import { askLeaders } from './operators.ts';
+import { askLeaders, hasHandedOver } from './operators.ts';
 
 /** The faults `depose` and `re-elect`, which keep terms short. Their timing follows the elections, because faults at random times rarely hit a young term. */
 
@@ -15,7 +15,6 @@ interface Parts {
   /** The election timeout, and the longest time that a leader is left alone, in milliseconds. */
   readonly election: number;
   readonly tenure: number;
-  readonly happened: (kind: LeaderFault, text: string) => void;
 }
 
 /** A leader is cut off for at most this many election timeouts, because the others may be unable to elect one. */
@@ -64,8 +63,8 @@ export class LeaderFaults {
 
   /** Cuts the leader off, with a minority, until some time after the next election. */
   private depose(leader: string, voters: readonly string[]): void {
-    const { cluster, random, election, happened } = this.p;
-    const { machines } = cluster;
+    const { cluster, random, election } = this.p;
+    const { machines, happened } = cluster;
     const companion = voters.length >= 5 && random.chance(0.5) ? anyOf(voters, random) : undefined;
     const side = machines.names.filter((name) => name === leader || name === companion || (!voters.includes(name) && random.chance(0.5)));
     const rest = machines.names.filter((name) => !side.includes(name));
@@ -76,6 +75,7 @@ export class LeaderFaults {
     happened(
       'depose',
       `partition until another leader is elected: ${side.join(' ')} | ${rest.join(' ')}${pause > 0 ? `; ${leader} stands still for ${pause} ms` : ''}`,
+      () => !rest.some((name) => machines.network.isCut(leader, name)),
     );
   }
 
@@ -84,19 +84,20 @@ export class LeaderFaults {
    * another leader, which stands still while they pull the old leader's entries. Only the term in their reports then prevents a commit.
    */
   private bridge(leader: string, voters: readonly string[]): void {
-    const { cluster, random, election, happened } = this.p;
-    const { machines } = cluster;
+    const { cluster, random, election } = this.p;
+    const { machines, happened } = cluster;
     const others = machines.names.filter((name) => name !== leader);
     const middle = anyOf(others, random) ?? leader;
     const rest = others.filter((name) => name !== middle);
     this.mend = this.cut([leader], rest);
-    happened('depose', `${leader} reaches only ${middle}`);
+    const isMended = (): boolean => !rest.some((name) => machines.network.isCut(leader, name));
+    happened('depose', `${leader} reaches only ${middle}`, isMended);
     if (voters.length < 5) return;
     const join = this.cut([middle], rest);
     // Each short pause restarts the leader's wait for its quorum, so it stays in office.
     for (let n = 1; n < 2 * MAX_EXILE; n++) machines.after((n * election) / 2, () => machines.pause(leader, election / 3));
     this.afterElection = (next) => {
-      happened('depose', `${next} stands still, and ${middle} reaches the others again`);
+      happened('depose', `${next} stands still, and ${middle} reaches the others again`, isMended);
       machines.pause(next, election * random.between(0.8, 1.3));
       join();
     };
@@ -111,11 +112,11 @@ export class LeaderFaults {
   }
 
   private reElect(group: number, leader: string, voters: readonly string[]): void {
-    const { cluster, random, happened } = this.p;
+    const { cluster, random } = this.p;
     const others = voters.filter((name) => name !== leader);
     const j = cluster.watch.leadersOf(group).findLast((name) => others.includes(name) && random.chance(0.8)) ?? anyOf(others, random);
     if (j === undefined) return;
-    happened('re-elect', `${leader} is asked to hand over to ${j}`);
+    cluster.happened('re-elect', `${leader} is asked to hand over to ${j}`, hasHandedOver(cluster));
     askLeaders(cluster, group, { type: 'TransferLeadership', j });
   }
 }

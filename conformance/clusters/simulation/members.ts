@@ -2,43 +2,29 @@ import { asGiven } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
 import type { Batch } from '../../../src/node/library/batch.ts';
 import { RejectedError, StoppedError, TimeoutError } from '../../../src/node/library/errors.ts';
-import { type Box, type Codec, encoded, type Machine, type Outcome } from '../../../src/node/library/machine.ts';
+import { type Box, type Codec, encoded, type Outcome } from '../../../src/node/library/machine.ts';
 import { MemberHandle } from '../../../src/node/library/member.ts';
 import { prepare } from '../../../src/node/library/prepare.ts';
 import { simulatedHost } from '../../../src/node/library/test-cluster.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
+import { membersOf } from '../../../src/replica/elections.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
 import type { Random } from '../../../src/replica/random.ts';
+import type { Addresses } from './addresses.ts';
 import { isSameData } from './checks/disk.ts';
 import { ensure, Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
 import { anyOf, type Cluster, countRead, deposedIn, leadersOf, type Workload } from './cluster.ts';
 import type { Node } from './servers.ts';
 import type { UserMachine } from './user-machine.ts';
+import { inVersion, LAST_VERSION, type Ticketed, unlabelled } from './versions.ts';
 
 /** Simulated programs that call the members of `replicate`. */
 
-interface Ticketed {
-  readonly ticket: number;
-  readonly command: unknown;
-}
+/** A way to read a member's state. */
+type Look = (textOf: (state: unknown) => string, call: Call) => Promise<string>;
 
 type Member = MemberHandle<unknown, Ticketed, unknown>;
-
-/** Adds tickets to a machine's commands. The user's `apply` and codec do not see them. A new cluster needs no earlier versions. */
-function withTickets(machine: Machine<unknown, unknown>): Machine<unknown, Ticketed> {
-  const { command: own, ...codec } = machine.codec ?? {};
-  const command: Codec<Ticketed> | undefined = own && {
-    encode: (x) => ({ ...x, command: own.encode(x.command) }),
-    decode: (x: Ticketed) => ({ ...x, command: own.decode(x.command) }),
-  };
-  return {
-    initial: machine.initial,
-    digests: machine.digests !== false,
-    apply: (state, x, context) => machine.apply(state, x.command, context),
-    codec: { ...codec, ...(command && { command }) },
-  };
-}
 
 /** @throws Violation if the value would not survive its codec */
 function dataOf(value: unknown, codec: Codec<unknown> | undefined, name: string): unknown {
@@ -50,15 +36,25 @@ function dataOf(value: unknown, codec: Codec<unknown> | undefined, name: string)
 
 export function librarySubject({ machine }: UserMachine): Subject<Box<unknown>, Batch, readonly Outcome[]> {
   return {
-    app: () => prepare(withTickets(machine)).app,
-    contents: ({ state }) => dataOf(state, machine.codec?.state, 'state'),
+    lastVersion: LAST_VERSION,
+    app: (version) => prepare(inVersion(machine, version)).app,
+    versionOf: ({ isLocal, version = 1 }) => (isLocal ? undefined : version),
+    contents: ({ state }) => dataOf(unlabelled(state), machine.codec?.state, 'state'),
     tickets: (batch) => batch.flatMap((x) => read.index(read.peek(x, 'ticket')) ?? []),
-    results: (outcomes) => outcomes,
+    results: (outcomes) => outcomes.map((outcome) => ({ ...outcome, result: unlabelled(outcome.result) })),
   };
+}
+
+/** Milliseconds between two calls of `changeAddress` for one move. */
+const MOVE_MS = 500;
+
+export function linesOf(pieces: Iterable<unknown>): readonly string[] {
+  return [...pieces].map((piece) => JSON.stringify(piece));
 }
 
 interface Work {
   readonly user: UserMachine;
+  readonly addresses: Addresses | undefined;
   /** The maximum pause between two calls of a program, and the time limit of most calls, in milliseconds. */
   readonly pause: number;
   readonly timeout: number;
@@ -72,6 +68,9 @@ export class Members implements Workload {
   private readonly work: Work;
   private readonly random: Random;
   private readonly members: Map<string, Member> = new Map();
+  /** The lines of the exports under way, by path. */
+  private readonly files: Map<string, readonly string[]> = new Map();
+  private readonly moving: Set<string> = new Set();
   private hasSettled = false;
   private isOver = false;
 
@@ -86,7 +85,7 @@ export class Members implements Workload {
     return hasSettled;
   }
 
-  started(name: string, { server }: Node, world: World): void {
+  started(name: string, { server, directory }: Node, world: World, version: number): void {
     const settled = (): void => {
       this.hasSettled = true;
     };
@@ -97,9 +96,13 @@ export class Members implements Workload {
       () => settled,
       () => {},
     );
-    const member: Member = new MemberHandle(name, prepare(withTickets(this.work.user.machine)), host, this.work.timeout);
+    const keepExport = async (path: string, pieces: Iterable<unknown>): Promise<void> => void this.files.set(path, linesOf(pieces));
+    const prepared = prepare(inVersion(this.work.user.machine, version));
+    const member: Member = new MemberHandle(name, prepared, { ...host, keepExport, ...(directory && { directory }) }, this.work.timeout);
     member.on('error', () => {});
     this.members.set(name, member);
+    // This read meets a member that is still applying its log.
+    this.probe(name, 0, 'read');
   }
 
   ended(name: string): void {
@@ -115,23 +118,23 @@ export class Members implements Workload {
   }
 
   probe(name: string, _: number, kind: 'read' | 'write'): void {
-    if (!this.isOver) this.at(name, (member) => this[kind](member));
+    if (!this.isOver && !this.cluster.isRestoring) this.at(name, (member) => this[kind](member));
   }
 
   change(change: ClusterChange): boolean {
     if (change.type === 'ChangeVoters') return false;
     const { type, j } = change;
     const { machines, watch, say } = this.cluster;
+    const address = this.work.addresses?.of(j) ?? j;
     this.at(anyOf(machines.names, this.random) ?? '', async (member) => {
       const [options, since] = [{ timeout: this.random.between(100, 1000) }, watch.configurationsOf(0).length - 1];
       say(`${member.name} is asked for the change ${type} ${j}`);
       try {
         if (type === 'TransferLeadership') return await member.transferLeadership(j, options);
-        if (type === 'AddLearner') return await member.addMember(j, '', { ...options, learner: true });
-        await (type === 'AddServer' ? member.addMember(j, '', options) : member.removeMember(j, options));
+        if (type === 'AddLearner') return await member.addMember(j, address, { ...options, learner: true });
+        await (type === 'AddServer' ? member.addMember(j, address, options) : member.removeMember(j, options));
       } catch (error) {
-        if (error instanceof RejectedError || isUnanswered(error)) return;
-        throw error;
+        return rethrowUnexpected(error);
       }
       const isMade = watch
         .configurationsOf(0)
@@ -140,6 +143,51 @@ export class Members implements Workload {
       ensure(isMade, 'AnswerIsCommitted', () => `${member.name} reports that the change ${type} ${j} is made, but it is not committed`);
     });
     return true;
+  }
+
+  /** An export must contain a state that a read could have seen. @param load restores that state from the file's lines */
+  export(name: string, load: (lines: readonly string[]) => Box<unknown>): void {
+    this.at(name, async (member) => {
+      let isOver = false;
+      this.cluster.happened('export', `${name} exports its state`, () => isOver);
+      await this.read(member, async (textOf, { ticket }) => {
+        await member.exportSnapshot(String(ticket));
+        return textOf(load(this.files.get(String(ticket)) ?? []).state);
+      });
+      isOver = true;
+    });
+  }
+
+  snapshot(name: string, done: () => void): void {
+    this.at(name, (member) => member.snapshot({ timeout: Number.POSITIVE_INFINITY }).then(done, rethrowUnexpected));
+  }
+
+  /** Restarts a member at another address, and calls `changeAddress` on any members until a call succeeds. */
+  move(): void {
+    const { cluster, random, moving } = this;
+    const { machines } = cluster;
+    const { addresses } = this.work;
+    const name = anyOf(machines.names, random) ?? '';
+    if (addresses === undefined || moving.has(name)) return;
+    const isMember = leadersOf(machines, 0).some((view) => membersOf(view).includes(name));
+    if (!isMember) return;
+    addresses.move(name);
+    moving.add(name);
+    const address = addresses.of(name);
+    let isMoved = false;
+    cluster.happened('move', `${name} moves to ${address}`, () => isMoved);
+    const announce = (): void => {
+      if (isMoved) return void moving.delete(name);
+      const moved = (): void => {
+        isMoved = true;
+      };
+      this.at(anyOf(machines.names, random) ?? '', async (member) => {
+        if (address === addresses.of(name))
+          await member.changeAddress(name, address, { timeout: MOVE_MS / 2 }).then(moved, rethrowUnexpected);
+      });
+      machines.after(MOVE_MS, announce);
+    };
+    announce();
   }
 
   /** Runs a program on a member's machine. Its exceptions end the run. */
@@ -174,11 +222,11 @@ export class Members implements Workload {
     });
   }
 
-  private async read(member: Member): Promise<void> {
+  private async read(member: Member, look: Look = (textOf) => member.read(textOf)): Promise<void> {
     const call = this.cluster.begin(0, member.name);
     countRead(this.cluster, 0, member.name);
     try {
-      const seen = await member.read((state) => JSON.stringify(dataOf(state, this.work.user.machine.codec?.state, 'state')));
+      const seen = await look((state) => JSON.stringify(dataOf(unlabelled(state), this.work.user.machine.codec?.state, 'state')), call);
       call.read((contents) => isSameData(seen, JSON.stringify(contents)));
       this.countAnswer();
     } catch (error) {
@@ -188,7 +236,7 @@ export class Members implements Workload {
 
   private async write(member: Member): Promise<void> {
     const { cluster, random, work } = this;
-    const command = work.user.command(random.next, member.state);
+    const command = work.user.command(random.next, unlabelled(member.state));
     const call = cluster.begin(0, member.name, member);
     // Short time limits end calls at every stage.
     const timeout = random.chance(0.15) ? random.between(0.01, 20) : undefined;
@@ -203,7 +251,9 @@ export class Members implements Workload {
     }
     call.wrote((expected) => isSameData(JSON.stringify(outcome), JSON.stringify(expected)));
     this.countAnswer();
-    for (const name of deposedIn(cluster, 0)) this.probe(name, 0, 'read');
+    // The other members may not have applied the command yet.
+    const deposed = deposedIn(cluster, 0);
+    for (const name of cluster.machines.names) if (deposed.includes(name) || random.chance(0.1)) this.probe(name, 0, 'read');
   }
 
   private countAnswer(): void {
@@ -216,6 +266,10 @@ export class Members implements Workload {
     if (!error.mayHaveApplied) call.refused();
     this.unanswered += 1;
   }
+}
+
+function rethrowUnexpected(error: unknown): void {
+  if (!(error instanceof RejectedError || isUnanswered(error))) throw error;
 }
 
 function isUnanswered(error: unknown): error is TimeoutError | StoppedError {

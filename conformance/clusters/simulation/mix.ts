@@ -1,13 +1,14 @@
-import { type FaultKind, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
-import { randomOf } from '../../../src/replica/random.ts';
+import { type FaultKind, OPERATIONS, type Operation, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
+import { type Random, randomOf } from '../../../src/replica/random.ts';
 import type { LeaderFault } from './leaders.ts';
-import type { Common } from './servers.ts';
+import type { Own } from './servers.ts';
 import { SAMPLE_MACHINES, type UserMachine } from './user-machine.ts';
 
 /** The settings, the workload and the faults of one seed. */
 export interface Mix {
   readonly nodes: number;
-  readonly server: Pick<Common, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout' | 'gateway'>;
+  /** With the operation `settings`, only the session timeout is shared, and `election` is the shortest election timeout. */
+  readonly server: Omit<Own, 'leaseReads'>;
   /** Whether snapshots are files. Otherwise they are whole messages, as during an upgrade. */
   readonly hasChunks: boolean;
   /** Whether the leader answers reads under a lease. Ignored except in Raft. */
@@ -24,6 +25,11 @@ export interface Mix {
   readonly spares: number;
   /** The probability that a server prefers another as its sync source. Ignored except in pull-based Raft. */
   readonly preference: number;
+  /** Whether some keys of the store expire, while the servers' dates differ. */
+  readonly hasExpiry: boolean;
+  readonly operations: readonly Operation[];
+  /** The probability that an operation is followed at once by another one, or by a fault. */
+  readonly haste: number;
   readonly plan: Plan;
   /** Whether all machines lose their power together, as the last fault. */
   readonly hasBlackout: boolean;
@@ -32,41 +38,54 @@ export interface Mix {
   readonly leaders: { readonly kinds: readonly LeaderFault[]; readonly tenure: number };
 }
 
-/** Many of the limits are small, so that runs reach them often. @param without kinds of faults to leave out, which changes nothing else */
+/** Many of the limits are small, so that runs reach them often. */
+export function tuningOf(election: number, random: Random): Mix['server'] {
+  return {
+    heartbeat: election / random.pick([2, 3, 6]),
+    election,
+    pipeline: random.pick([1, 1, 2, 8]),
+    batchSize: random.pick([1, 200, 10_000]),
+    snapshotSize: random.pick([200, 1000, 5000, 1_000_000]),
+    sessionTimeout: random.pick([2 * election, 5000, 1_000_000]),
+    gateway: { window: random.pick([1, 10, 100]), patience: random.pick([1000, 3000, 10_000]), retry: random.pick([100, 300]) },
+  };
+}
+
+/** @param without kinds of faults to leave out, which changes nothing else */
 export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
   const random = randomOf(seed, 'settings');
   const election = random.pick([150, 300, 600]);
-  const changes = election * random.pick([0, 0, 1, 6]);
+  const changes = election * random.pick([0, 1, 1, 4]);
   const has = (kind: FaultKind, probability: number): boolean => random.chance(probability) && !without.includes(kind);
   // Odd seeds concentrate on elections and old messages. Their other faults are rare, because a restart makes old messages harmless.
   const isTargeted = seed % 2 === 1;
   const share = isTargeted ? 0.8 : 0.25;
   const plan = planOf(seed, without);
+  // Every tenth seed is left out, because its logs are validated by default.
+  const mayLeaveSpecification = !isTargeted && seed % 10 !== 0;
+  const operator = randomOf(seed, 'operations');
+  const operations = OPERATIONS.filter((kind) =>
+    kind === 'mixed-leases' ? mayLeaveSpecification : operator.chance(kind === 'slow-apply' ? 0.8 : 0.5),
+  );
   return {
     nodes: seed % 3 === 0 ? 5 : 3,
-    server: {
-      heartbeat: election / random.pick([2, 3, 6]),
-      election,
-      pipeline: random.pick([1, 1, 2, 8]),
-      batchSize: random.pick([1, 200, 10_000]),
-      snapshotSize: random.pick([200, 1000, 5000, 1_000_000]),
-      sessionTimeout: random.pick([2 * election, 5000, 1_000_000]),
-      gateway: { window: random.pick([1, 10, 100]), patience: random.pick([1000, 3000, 10_000]), retry: random.pick([100, 300]) },
-    },
+    server: tuningOf(election, random),
     hasChunks: random.chance(0.8),
     leaseReads: random.chance(0.5),
-    machine: random.chance(0.3) ? random.pick(SAMPLE_MACHINES) : undefined,
+    machine: random.chance(0.5) ? random.pick(SAMPLE_MACHINES) : undefined,
     // Busy clients would use up the steps within a few terms.
     pause: isTargeted ? election * random.pick([0.5, 2, 4, 8]) : random.pick([30, 100, 300, 1000]),
     changes,
     padding: randomOf(seed, 'padding').pick([0, 0, 9000]),
     preference: randomOf(seed, 'preference').pick([0, 0.4, 1]),
     spares: changes > 0 && random.chance(0.3) ? 1 : 0,
+    hasExpiry: operator.chance(0.6),
+    operations: operations.filter((kind) => !without.includes(kind)),
+    haste: operator.pick([0, 0.3, 0.6]),
     // Faults that come much faster than elections only keep the servers restarting.
     plan: { ...plan, gap: Math.max(plan.gap, election * (isTargeted ? 10 : 0.3)) },
     hasBlackout: has('crash', 0.4),
-    // Every tenth seed is left out, because its logs are validated by default.
-    hasOldFolders: !isTargeted && seed % 10 !== 0 && !without.includes('old-folder'),
+    hasOldFolders: mayLeaveSpecification && !without.includes('old-folder'),
     messages: {
       hold: random.pick([0.1, 0.3]) * Number(has('hold', share / 2)),
       replay: random.pick([0.1, 0.4]) * Number(has('replay', share)),

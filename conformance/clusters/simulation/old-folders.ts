@@ -32,7 +32,7 @@ interface Parts {
   readonly election: number;
   readonly random: Random;
   /** Called for each folder that is put back. */
-  readonly restored: (server: string) => void;
+  readonly restored: (server: string, hasRecovered: () => boolean) => void;
 }
 
 function ledgerOf({ records }: Folder): Ledger {
@@ -128,7 +128,7 @@ export class OldFolders {
       machines.replaceFolder(name, folder);
       this.victims.set(name, false);
       watch.rolledBack(name);
-      restored(name);
+      restored(name, () => !this.victims.has(name));
     }
   }
 }

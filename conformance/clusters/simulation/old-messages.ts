@@ -3,7 +3,7 @@ import type { Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';
-import { anyOf } from './cluster.ts';
+import { anyOf, type Happened } from './cluster.ts';
 import type { Node } from './servers.ts';
 
 /**
@@ -20,7 +20,7 @@ interface Parts {
   readonly hold: number;
   /** The probability that a request gets a copy of an old reply. */
   readonly replay: number;
-  readonly happened: (kind: 'hold' | 'replay', text: string) => void;
+  readonly happened: Happened;
 }
 
 /** The messages from one server to another. */
@@ -88,7 +88,11 @@ export class OldMessages {
         if (held.elections <= 0 && isOwn) this.release(link);
       } else if (isOwn && random.chance(hold)) {
         link.held = { envelopes: [], until: machines.now + election * random.between(0.1, 1.5), elections: 1 + random.below(3) };
-        happened('hold', `messages from ${from} to ${to} are held for ${link.held.elections} or more elections`);
+        happened(
+          'hold',
+          `messages from ${from} to ${to} are held for ${link.held.elections} or more elections`,
+          () => link.held === undefined,
+        );
       }
       if (isOwn && random.chance(2 * replay)) this.burst(link);
     }
@@ -158,7 +162,7 @@ export class OldMessages {
   }
 
   private repeat({ from, to }: Link, e: Envelope, delay: number): void {
-    this.p.happened('replay', `an old ${read.peek(bodyOf(e), 'type')} from ${from} to ${to} is repeated`);
+    this.p.happened('replay', `an old ${read.peek(bodyOf(e), 'type')} from ${from} to ${to} is repeated`, this.p.machines.hasPassed(delay));
     this.p.machines.deliver(from, to, JSON.stringify([e]), delay);
   }
 }

@@ -1,35 +1,64 @@
+import type { Operation } from '../../../src/node/server/simulation/faults.ts';
 import type { View } from '../../../src/replica/contract/runnable.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import { anyOf, type Cluster, leadersOf, type Workload } from './cluster.ts';
+import type { Mix } from './mix.ts';
+import type { Activity } from './pairs.ts';
 
+/** The longest pause between two tasks of one kind, in election timeouts. */
+const TASK_PAUSE = 16;
+/** If these were followed by faults as often as the others, a cluster would make no progress. */
+const FREQUENT: readonly Activity[] = ['replay', 'snapshot'];
 const CHANGES = ['AddLearner', 'AddServer', 'RemoveServer', 'TransferLeadership', 'ChangeVoters'] as const;
+/** A leader gives up a handover after its election timeout, which is at least this many milliseconds. */
+const HANDOVER_MS = 150;
+
+/** Returns a test for the end of a handover that begins now. */
+export function hasHandedOver({ machines, watch }: Cluster): () => boolean {
+  const [{ elections }, isLate] = [watch, machines.hasPassed(HANDOVER_MS)];
+  return () => watch.elections > elections || isLate();
+}
 
 /** Asks every server that considers itself the leader for a change. */
-export function askLeaders({ machines, say }: Cluster, group: number, change: ClusterChange): void {
+export function askLeaders(cluster: Cluster, group: number, change: ClusterChange): void {
+  const { machines, say, overlaps } = cluster;
   for (const { name } of leadersOf(machines, group))
     machines.tell(name, ({ server }) =>
       server.change(group, change, (refusal) => {
-        if (refusal === undefined)
-          say(`${name} takes the change ${change.type} ${'voters' in change ? change.voters.join(', ') : change.j}`);
+        if (refusal !== undefined) return;
+        if (change.type === 'TransferLeadership') overlaps.begin('handover', hasHandedOver(cluster));
+        say(`${name} takes the change ${change.type} ${'voters' in change ? change.voters.join(', ') : change.j}`);
       }),
     );
 }
 
-/** Simulated operators, who change the members and transfer the leadership. */
-export class Operators {
-  private readonly cluster: Cluster;
-  private readonly workload: Workload;
-  private readonly pause: number;
-  private readonly groups: number;
-  private readonly random: Random;
-  private isOver: boolean;
+interface Parts {
+  readonly cluster: Cluster;
+  readonly workload: Workload;
+  readonly mix: Mix;
+  readonly groups: number;
+  readonly random: Random;
+  /** The operations that this kind of cluster has. */
+  readonly tasks: { readonly [K in Operation]?: () => void };
+  /** Injects a fault now. */
+  readonly strike: () => void;
+}
 
-  /** @param pause the maximum time between two changes, in milliseconds; 0 disables changes */
-  constructor(cluster: Cluster, workload: Workload, pause: number, groups: number, random: Random) {
-    [this.cluster, this.workload, this.pause, this.groups, this.random] = [cluster, workload, pause, groups, random];
-    this.isOver = pause === 0;
-    this.next();
+/** Simulated operators. They change the members, transfer the leadership and do their other tasks at any moment. */
+export class Operators {
+  private readonly p: Parts;
+  private readonly tasks: readonly (() => void)[];
+  private isOver = false;
+
+  constructor(p: Parts) {
+    this.p = p;
+    const { operations, changes, server } = p.mix;
+    // An upgrade needs one step for each server.
+    const kinds = operations.flatMap((kind) => (kind === 'upgrade' ? [kind, kind, kind] : [kind]));
+    this.tasks = kinds.flatMap((kind) => p.tasks[kind] ?? []);
+    if (changes > 0) this.repeat(changes, () => this.ask());
+    for (const task of this.tasks) this.repeat(TASK_PAUSE * server.election, task);
   }
 
   end(): void {
@@ -38,34 +67,50 @@ export class Operators {
 
   /** A change is most dangerous before the new leader has committed anything. */
   elected(group: number): void {
-    if (this.random.chance(0.15)) this.ask(group);
+    if (this.p.random.chance(0.15)) this.ask(group);
   }
 
-  private next(): void {
-    const { random } = this;
-    if (this.isOver) return;
-    // Some changes follow at once, while the previous one is still under way.
-    this.cluster.machines.after(random.between(0, random.chance(0.25) ? 3 : this.pause), () => {
-      this.ask(random.below(this.groups));
-      this.next();
+  /** Most activities are so short that they would rarely meet by chance, so another one often follows at once. */
+  began(activity: Activity): void {
+    const { cluster, mix, random, strike } = this.p;
+    if (!random.chance(mix.haste * (FREQUENT.includes(activity) ? 0.1 : 1))) return;
+    const task = random.pick([strike, () => this.ask(), () => anyOf(this.tasks, random)?.()]);
+    cluster.machines.after(3 * random.next() ** 3, () => void (this.isIdle || task()));
+  }
+
+  private get isIdle(): boolean {
+    return this.isOver || this.p.cluster.isRestoring;
+  }
+
+  private repeat(pause: number, task: () => void): void {
+    const { cluster, random } = this.p;
+    // Some follow at once, while the previous one is still under way.
+    cluster.machines.after(random.between(0, random.chance(0.25) ? 3 : pause), () => {
+      if (!this.isIdle) task();
+      if (!this.isOver) this.repeat(pause, task);
     });
   }
 
-  private ask(group: number): void {
-    const [leader] = leadersOf(this.cluster.machines, group);
-    if (this.isOver || leader === undefined) return;
-    const change = { ...this.choose(leader), force: this.random.chance(0.5) };
-    if (this.workload.change?.(change) !== true) askLeaders(this.cluster, group, change);
+  private ask(group: number = this.p.random.below(this.p.groups)): void {
+    const { cluster, workload, mix, random } = this.p;
+    const [leader] = leadersOf(cluster.machines, group);
+    if (this.isIdle || mix.changes === 0 || leader === undefined) return;
+    const change = { ...this.choose(leader), force: random.chance(0.5) };
+    // This read is still open when the change begins.
+    if (change.type === 'ChangeVoters') workload.probe(leader.name, group, 'read');
+    if (workload.change?.(change) !== true) askLeaders(cluster, group, change);
   }
 
   /** Prefers to bring servers back, because purely random changes shrink a cluster to one voter. */
   private choose({ voters, learners }: View): ClusterChange {
-    const { random } = this;
-    const { names } = this.cluster.machines;
+    const { cluster, random } = this.p;
+    const { names } = cluster.machines;
     const absent = anyOf(
       names.filter((name) => !voters.includes(name)),
       random,
     );
+    const chosen = [...voters, ...learners].filter((name) => learners.includes(name) || random.chance(0.5));
+    if (voters.length > 1 && chosen.length > 0 && random.chance(0.3)) return { type: 'ChangeVoters', voters: chosen.toSorted() };
     if (absent !== undefined && random.chance(0.6)) return { type: learners.includes(absent) ? 'AddServer' : 'AddLearner', j: absent };
     const type = random.chance(0.2) ? 'RemoveServer' : random.pick(CHANGES);
     return type === 'ChangeVoters' ? { type, voters: names.filter(() => random.below(3) > 0) } : { type, j: anyOf(names, random) ?? '' };

@@ -17,6 +17,7 @@ import {
   type Failure,
   type Found,
   minimized,
+  missingPairs,
   type RunOptions,
   type RunReport,
   simulate,
@@ -109,7 +110,7 @@ export async function work({ options, seeds, logs }: Job): Promise<Tally> {
   return tally;
 }
 
-/** Simulates one seed. The logs are not validated if the run has violated a property, or if a disk went back, which no trace specification allows. */
+/** Simulates one seed. The logs are not validated if the run has violated a property, if a disk went back, or if the leases differ, which no trace specification allows. */
 async function simulateLogged(options: RunOptions, { validate, folder }: LogOptions): Promise<LoggedReport> {
   const isValidated = validate > 0 && options.seed % validate === 0;
   if (!isValidated && folder === undefined) return simulate(options);
@@ -123,7 +124,7 @@ async function simulateLogged(options: RunOptions, { validate, folder }: LogOpti
     },
   });
   if (folder !== undefined) write(folder, options, logs);
-  if (!isValidated || report.violation !== undefined || report.faults.has('old-folder')) return report;
+  if (!isValidated || report.violation !== undefined || report.faults.has('old-folder') || report.faults.has('mixed-leases')) return report;
   return { ...report, ...validated(options, logs) };
 }
 
@@ -194,17 +195,25 @@ export interface SimulationResult {
   readonly complete: boolean;
   /** Whether every situation must have occurred with every protocol. */
   readonly requiresCoverage: boolean;
+  /** Whether every pair of features, operations and faults must have overlapped. */
+  readonly requiresPairs: boolean;
   readonly seconds: number;
   readonly command: string;
   readonly story: Story | undefined;
 }
 
 /** Safety failures take precedence. A protocol whose runs were all idle, or missed a required situation, makes the result incomplete. */
-export function verdictOf(tallies: readonly Tally[], complete: boolean, requiresCoverage: boolean): SimulationVerdict {
+export function verdictOf(
+  tallies: readonly Tally[],
+  complete: boolean,
+  requiresCoverage: boolean,
+  requiresPairs = false,
+): SimulationVerdict {
   const failures = tallies.flatMap((t) => t.failures);
   if (failures.some((f) => f.kind === 'safety')) return 'safety';
   if (failures.some((f) => f.kind === 'divergence')) return 'divergent';
   if (failures.length > 0) return 'liveness';
+  if (requiresPairs && missingPairs(tallies).length > 0) return 'incomplete';
   const isIdle = tallies.some((t) => t.seeds === 0 || t.seeds === t.idle.length || (requiresCoverage && unreached(t).length > 0));
   return complete && tallies.length > 0 && !isIdle ? 'ok' : 'incomplete';
 }
@@ -239,5 +248,7 @@ export function mergeResults(results: readonly SimulationResult[], command: stri
   const story = stories.find(({ failure }) => failure.kind === 'safety') ?? stories[0];
   const seconds = Math.max(...results.map((one) => one.seconds));
   const requiresCoverage = results.some((one) => one.requiresCoverage);
-  return { verdict: verdictOf(tallies, complete, requiresCoverage), tallies, complete, requiresCoverage, seconds, command, story };
+  const requiresPairs = results.some((one) => one.requiresPairs);
+  const verdict = verdictOf(tallies, complete, requiresCoverage, requiresPairs);
+  return { verdict, tallies, complete, requiresCoverage, requiresPairs, seconds, command, story };
 }

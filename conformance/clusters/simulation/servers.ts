@@ -2,6 +2,7 @@ import { asGiven } from '../../../src/core/assert.ts';
 import { assert, insert, read, type Tagged, type Taken } from '../../../src/core/index.ts';
 import type { Application } from '../../../src/node/server/application.ts';
 import { configFor, createEmbedded, type Embedded } from '../../../src/node/server/create-server.ts';
+import type { Directory } from '../../../src/node/server/directory.ts';
 import type { Settings } from '../../../src/node/server/server.ts';
 import type { Machines, Process } from '../../../src/node/server/simulation/machines.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
@@ -32,10 +33,19 @@ export interface Plant {
 /** The process on a simulated machine. */
 export interface Node extends Process {
   readonly server: Embedded<unknown, unknown, unknown>;
+  readonly directory?: Directory;
 }
 
-/** The settings that all servers of a run share. */
-export type Common = Omit<Settings, 'self' | 'gateway'> & { readonly gateway: Omit<Settings['gateway'], 'client'> };
+/** The settings that each server gets for itself. */
+export type Own = Pick<Settings, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout' | 'leaseReads'> & {
+  readonly gateway: Omit<Settings['gateway'], 'client'>;
+};
+
+/** The settings of a run, before a server's own replace some. */
+type Common = Omit<Settings, 'self' | 'gateway'>;
+
+/** The maximum clock drift, in percent (src/node/server/simulation/faults.ts). */
+const CLOCK_DRIFT = 15;
 
 /** The checks of one group that are the same for all protocols. */
 export interface GroupChecks {
@@ -66,6 +76,8 @@ interface Replica<S, M> extends GroupChecks {
   readonly rules: Rules<S, M>;
   readonly disk: ReplicaDisk;
   readonly clock: Pick<World, 'now'>;
+  /** See `Step.promise`. */
+  readonly promise: number;
   state: S;
   /** The state at the end of the last turn. */
   turned: S;
@@ -96,10 +108,9 @@ export class Servers<C, S, M, I extends Tagged, D> {
     this.groups = p.groups.map((checks) => ({ ...checks, rules: asGiven<Rules<S, M>>(new RULES[p.protocol](asGiven(this.config))) }));
   }
 
-  start(self: string, given: World, app: Application<unknown, unknown, unknown>): Node {
+  start(self: string, given: World, app: Application<unknown, unknown, unknown>, own: Own): Node {
     const { plant } = this.p;
-    const common = this.settingsOf(self);
-    this.runs += 1;
+    const settings = this.settingsOf(self, own);
     const replicas: Replica<S, M>[] = [];
     this.running.set(self, replicas);
     const send: World['send'] = (to, envelopes) =>
@@ -115,11 +126,11 @@ export class Servers<C, S, M, I extends Tagged, D> {
       });
     const world = { ...given, send, disk: { ...given.disk, write } };
     const server = createEmbedded(
-      { ...common, self, syncFrom: this.p.syncFrom(self), gateway: { ...common.gateway, client: `${self}.${this.runs}` } },
+      settings,
       plant?.protocol?.(this.runnable) ?? this.runnable,
       app,
       plant?.world?.(world) ?? world,
-      this.tracer(self, given, replicas),
+      this.tracer(settings, given, replicas),
     );
     const receive: Node['receive'] = (from, envelopes) => {
       for (const e of envelopes) this.arrives(replicas[e.group], from, e);
@@ -129,9 +140,11 @@ export class Servers<C, S, M, I extends Tagged, D> {
   }
 
   /** A member of the library starts with only the first members, and meets the others at run time. */
-  private settingsOf(self: string): Common {
-    const { common } = this.p;
-    return common.acceptsUnlisted === true ? { ...common, servers: insert(common.members, self) } : common;
+  private settingsOf(self: string, own: Own): Settings {
+    const { common, syncFrom } = this.p;
+    const servers = common.acceptsUnlisted === true ? insert(common.members, self) : common.servers;
+    const gateway = { ...own.gateway, client: `${self}.${++this.runs}` };
+    return { ...common, ...own, self, servers, gateway, syncFrom: syncFrom(self), clockDrift: CLOCK_DRIFT };
   }
 
   rolledBack(server: string): void {
@@ -196,7 +209,8 @@ export class Servers<C, S, M, I extends Tagged, D> {
       () => `${self} sends ${read.peek(m, 'type')} to ${to}, but ${missing} differs on its disk`,
     );
     rules.sent?.(self, m);
-    return { ...e, mark: rounds.mark(self, to, clock.now()), elections: this.p.watch.leadersOf(group).length };
+    const lease = (replica.promise * (100 - CLOCK_DRIFT)) / (100 + CLOCK_DRIFT);
+    return { ...e, mark: rounds.mark(self, to, clock.now(), lease), elections: this.p.watch.leadersOf(group).length };
   }
 
   private arrives(replica: Replica<S, M> | undefined, from: string, e: Marked): void {
@@ -211,9 +225,10 @@ export class Servers<C, S, M, I extends Tagged, D> {
   }
 
   /** The server reports every step to its tracer, so the checks listen there. */
-  private tracer(self: string, clock: World, replicas: Replica<S, M>[]): Tracer<S, M, I> {
+  private tracer(settings: Settings, clock: World, replicas: Replica<S, M>[]): Tracer<S, M, I> {
     const { runnable, traced, groups } = this;
-    const config = configFor(runnable, this.settingsOf(self));
+    const { self } = settings;
+    const config = configFor(runnable, settings);
     const { trace } = this.p;
     const log =
       trace && createTracer({ self, config, groups: groups.length, traced, act: runnable.act, write: (text) => trace(self, text) });
@@ -221,7 +236,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
       ...log,
       restarted: (group, state) => {
         log?.restarted(group, state);
-        replicas[group] = this.restarted(self, group, clock, state);
+        replicas[group] = this.restarted(settings, group, clock, state);
       },
       event: (group, before, event, result) => {
         log?.event(group, before, event, result);
@@ -242,7 +257,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
     };
   }
 
-  private restarted(self: string, group: number, clock: World, state: S): Replica<S, M> {
+  private restarted({ self, leaseReads, election }: Settings, group: number, clock: World, state: S): Replica<S, M> {
     const checks = this.groups[group];
     assert(checks !== undefined, 'a server has an unknown group');
     const disk = new ReplicaDisk(this.p.machines.disk(self), group);
@@ -252,21 +267,22 @@ export class Servers<C, S, M, I extends Tagged, D> {
     const lost = disk.isEmpty ? undefined : (disk.missingVariable(state, kept) ?? disk.difference(stored));
     ensure(lost === undefined, 'RestartRestores', () => `${self} has restarted, but ${lost} differs from its disk`);
     if (stored.first > 1) this.p.findings.count('restart-from-snapshot');
-    return { ...checks, self, group, run: this.runs, disk, clock, state, turned: state, written: state, watched: undefined, applied: 0 };
+    const incarnation = { self, group, run: this.runs, disk, clock, promise: leaseReads === true ? election : 0 };
+    return { ...checks, ...incarnation, state, turned: state, written: state, watched: undefined, applied: 0 };
   }
 
   /** @param event absent if only time has passed */
   private stepped(replica: Replica<S, M> | undefined, before: S, result: Taken<S, M, I>, event?: ReplicaEvent<M> | NewVoters): void {
     const { state: after, send, taken } = result;
     if (replica === undefined || (taken.length === 0 && after === before)) return;
-    const { self, rules, clock } = replica;
+    const { self, rules, clock, promise } = replica;
     // Every turn with leases begins with this action, which changes nothing that is checked.
     if (taken.length === 1 && taken[0]?.type === 'Elapse') return;
     replica.state = after;
     if (event !== undefined && taken.length > 0) this.p.watch.steps += 1;
     if (taken.length > 0) this.p.say?.(`${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`);
     const received = event?.type === 'Receive' ? event.m : undefined;
-    if (this.p.plant?.waitsForHarm !== true) rules.step({ self, before, after, send, received, now: clock.now() });
+    if (this.p.plant?.waitsForHarm !== true) rules.step({ self, before, after, send, received, promise, now: clock.now() });
     const last = (state: S): number => this.runnable.view(this.config, self, state).last;
     if (read.peek(received, 'primary') === false && last(after) > last(before)) this.p.findings.count('entries-from-follower');
     this.checkReads(replica, before, result);

@@ -14,12 +14,15 @@ import { readSnapshotFile } from './snapshot-file.ts';
 
 /** Founds a new cluster with the state of an old one. */
 
-async function readSource<S, C>(path: string, { app, withInitial }: Prepared<S, C>): Promise<Salvaged<Box<S>>> {
+/** The application that replays a member's folder. A log of MultiPaxos may lack the batch with the initial state. */
+export function salvaging<S, C>({ app, withInitial }: Prepared<S, C>): Prepared<S, C>['app'] {
+  return { ...app, executeInSteps: (box, batch, time) => app.executeInSteps(box, withInitial(batch), time) };
+}
+
+async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise<Salvaged<Box<S>>> {
   if (!existsSync(path)) throw new StoreError(`${path} does not exist: give a file from exportSnapshot, or the data folder of a member`);
   try {
-    if (!statSync(path).isDirectory()) return await readSnapshotFile(path, app.loader());
-    // A log of MultiPaxos may lack the batch with the initial state.
-    return await salvage(path, { ...app, executeInSteps: (box, batch, time) => app.executeInSteps(box, withInitial(batch), time) });
+    return await (statSync(path).isDirectory() ? salvage(path, salvaging(prepared)) : readSnapshotFile(path, prepared.app.loader()));
   } catch (error) {
     throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${path}: ${error.message}`) : error;
   }

@@ -53,3 +53,9 @@ it('simulate reports a missing export in the --machine file', async () => {
     err: expect.stringContaining('must export `command`'),
   });
 });
+
+it('`simulate --require-pairs` names pairs that never overlapped, and refuses options that rule pairs out', async () => {
+  const { code, out } = await folder.run(['simulate', '--seed', '1', '--steps', '100', '--workers', '1', '--require-pairs']);
+  expect([code, out]).toEqual([21, expect.stringMatching(/Not shown: \d+ pairs never overlapped, such as \S+ \+ \S+/)]);
+  expect(await folder.run([...SHORT, '--require-pairs'])).toMatchObject({ code: 1, err: expect.stringContaining('needs every feature') });
+});

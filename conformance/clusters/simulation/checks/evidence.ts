@@ -67,6 +67,8 @@ export interface Step<S, M> {
   readonly send: readonly M[];
   /** The server's own clock. */
   readonly now: number;
+  /** For how long the server promises not to vote after it has heard from a leader, or 0 without leases. */
+  readonly promise: number;
 }
 
 /** The rules of one protocol, for one group. They fail at the step that breaks the protocol's argument for safety, even if no harm follows. */

@@ -1,13 +1,4 @@
-import {
-  Base,
-  Config,
-  EntryAt,
-  LastIndex,
-  LastTerm,
-  type RaftConfig,
-  type RaftMessage,
-  type RaftState,
-} from '../../../../src/raft/index.ts';
+import { Base, Config, EntryAt, LastIndex, LastTerm, type RaftMessage, type RaftState } from '../../../../src/raft/index.ts';
 import { TermAt } from '../../../../src/raft/log.ts';
 import {
   checkVote,
@@ -29,19 +20,14 @@ const endOf = (s: RaftState): LogEnd => ({ term: LastTerm(s), index: LastIndex(s
 
 export class RaftRules implements Rules<RaftState, RaftMessage> {
   readonly kept: readonly string[] = ['currentTerm', 'votedFor'];
-  private readonly c: RaftConfig;
   private readonly evidence = new Evidence();
   private readonly candidacies: Map<string, LogEnd> = new Map();
   /** The latest state of each term's leader. */
   private readonly leaders: Map<number, RaftState> = new Map();
-  /** With leases: until when each server has promised not to vote, by its own clock. */
-  private readonly promises: Map<string, number> = new Map();
+  /** With leases: until when each server has promised not to vote, by its own clock, and the length of that promise. */
+  private readonly promises: Map<string, readonly [until: number, length: number]> = new Map();
   /** The terms whose leaders have asked another server to take over. */
   private readonly yielded: Set<number> = new Set();
-
-  constructor(c: RaftConfig) {
-    this.c = c;
-  }
 
   electorate(s: RaftState): Electorate {
     const { voters, outgoing = [] } = Config(s);
@@ -55,7 +41,7 @@ export class RaftRules implements Rules<RaftState, RaftMessage> {
   step(step: RaftStep): void {
     const { self, before, after } = step;
     for (const m of step.send) this.says(step, m);
-    if (this.c.leases !== undefined) this.checkPromises(step, this.c.leases.electionTimeout);
+    this.checkPromises(step);
     if (after.state === 'Candidate' || (after.state === 'Leader' && before.state !== 'Leader')) {
       const vote = voteFor(self, after.currentTerm);
       if (after.votedFor === self) this.evidence.give(vote, self);
@@ -115,14 +101,18 @@ export class RaftRules implements Rules<RaftState, RaftMessage> {
     );
   }
 
-  private checkPromises({ self, before, after, received, now }: RaftStep, length: number): void {
+  private checkPromises({ self, before, after, received, now, promise }: RaftStep): void {
     const { currentTerm: term, votedFor, lease } = after;
     // The lease clock is rounded to whole milliseconds.
-    if (received?.type === 'AppendEntriesRequest' && received.term === term) this.promises.set(self, now + length - 1);
+    const isLonger = now + promise - 1 > (this.promises.get(self)?.[0] ?? 0);
+    if (received?.type === 'AppendEntriesRequest' && received.term === term && isLonger)
+      this.promises.set(self, [now + promise - 1, promise]);
+    const [until, length] = this.promises.get(self) ?? [0, 0];
     const votes = votedFor !== undefined && (votedFor !== before.votedFor || term !== before.currentTerm);
-    const isFree = now >= (this.promises.get(self) ?? 0) || this.yielded.has(term - 1);
+    const isFree = now >= until || this.yielded.has(term - 1);
     ensure(!votes || isFree, 'PromiseIsKept', () => `${self} votes in term ${term}, while a leader's lease may rest on its promise`);
-    const remembers = now + (after.promise ?? 0) >= (this.promises.get(self) ?? 0);
+    // A longer promise from before a change of settings is kept outside the protocol's state.
+    const remembers = length > promise || now + (after.promise ?? 0) >= until;
     ensure(remembers, 'PromiseIsKept', () => `${self} has forgotten its promise not to vote`);
     const mayHold = after.state === 'Leader' && !this.yielded.has(term);
     ensure(mayHold || (lease?.left ?? 0) === 0, 'LeaseIsValid', () => `${self} has a lease after it has given up the leadership`);

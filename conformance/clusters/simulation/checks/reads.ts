@@ -1,15 +1,15 @@
 import type { ReadAt, Role } from '../../../../src/replica/contract/runnable.ts';
-import type { Electorate } from './evidence.ts';
+import { type Electorate, isQuorum } from './evidence.ts';
 import type { Findings } from './findings.ts';
 
 /**
- * Checks that a leader answers a read only after a round trip to a quorum that began after the read, or under a lease that rests on such a round trip.
+ * Checks that a leader answers a read only after a round trip to a quorum that began after the read, or under a lease while promises keep every quorum from voting.
  * The simulator measures round trips with its own marks on the messages, so it does not rely on the protocol's round numbers.
  * The same holds for a read index that a leader gives to a follower, and the follower may answer only after that.
  */
 
 /** When a message was sent, by the sender's clock. `echo` is the latest such time that the sender has seen in a message from the receiver. */
-export type Mark = readonly [sent: number, echo: number];
+export type Mark = readonly [sent: number, echo: number, lease: number];
 
 /** A server at one step. `now` is its own clock, and `time` is the simulator's. */
 export interface Reader {
@@ -32,28 +32,28 @@ export class ReadRounds {
   /** The simulated time at which the latest confirmed read began. */
   confirmed: number = NEVER;
   private readonly findings: Findings;
-  private readonly lease: number;
   private readonly heard: Map<string, number> = new Map();
   /** When the latest round trip began, keyed by its two servers and the term of the reply. */
   private readonly trips: Map<string, number> = new Map();
   private readonly begun: Map<string, Reader> = new Map();
   /** The followers' reads that a leader has confirmed since they began. */
   private readonly indexed: Set<string> = new Set();
-  /** When each term's lease ends, by its leader's clock. */
-  private readonly leases: Map<number, number> = new Map();
+  /** Until when a follower's promise protects a lease, by the leader's clock. The keys are those of `trips`. */
+  private readonly promises: Map<string, number> = new Map();
 
-  /** @param lease the longest lease that is safe with the simulated clocks, or 0 without leases */
-  constructor(findings: Findings, lease: number) {
-    [this.findings, this.lease] = [findings, lease];
+  constructor(findings: Findings) {
+    this.findings = findings;
   }
 
-  mark(self: string, to: string, now: number): Mark {
-    return [now, this.heard.get(`${self} ${to}`) ?? -1];
+  /** @param lease the longest lease that the sender's promises protect with the simulated clocks, or 0 if it makes none */
+  mark(self: string, to: string, now: number, lease: number): Mark {
+    return [now, this.heard.get(`${self} ${to}`) ?? -1, lease];
   }
 
-  received(self: string, from: string, term: number | undefined, [sent, echo]: Mark): void {
+  received(self: string, from: string, term: number | undefined, [sent, echo, lease]: Mark): void {
     raise(this.heard, `${self} ${from}`, sent);
     raise(this.trips, `${self} ${from} ${term}`, echo);
+    raise(this.promises, `${self} ${from} ${term}`, echo + lease);
   }
 
   begin(read: string, reader: Reader): void {
@@ -67,15 +67,15 @@ export class ReadRounds {
     const begun = this.begun.get(`${self} ${read}`);
     this.begun.delete(`${self} ${read}`);
     if (begun === undefined) {
-      const isValid = now < (this.leases.get(term) ?? NEVER);
-      this.findings.expect(isValid, 'LeaseIsValid', () => `${self} answers a read in term ${term} after its lease must have ended`);
+      const mayVote = (j: string): boolean => j !== self && now >= (this.promises.get(`${self} ${j} ${term}`) ?? NEVER);
+      const isValid = !electorates.some((electorate) => isQuorum(electorate, mayVote));
+      this.findings.expect(isValid, 'LeaseIsValid', () => `${self} answers a read in term ${term} at once, but a quorum is free to vote`);
     } else if (begun.role !== 'leader') {
       this.findings.expect(this.indexed.delete(read), 'ReadIsConfirmed', () => `${self} answers a read without a read index from a leader`);
     } else {
       const contact = Math.max(...electorates.map((electorate) => this.contact(reader, electorate)));
       const describe = (): string => `${self} answers a read in term ${term}, but has not reached a quorum since the read began`;
       this.findings.expect(contact >= begun.now, 'ReadIsConfirmed', describe);
-      this.leases.set(term, contact + this.lease);
     }
     const { committed, time } = begun ?? reader;
     this.findings.expect(index >= committed, 'ReadIsFresh', () => `${self} reads at index ${index}, but ${committed} was committed before`);

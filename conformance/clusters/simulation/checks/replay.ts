@@ -14,9 +14,12 @@ import type { ReadRounds } from './reads.ts';
 
 /** How the checks read an application. Each command carries a ticket, which is a number that identifies its call. */
 export interface Subject<V, O, R> {
-  app(): EmbeddedApplication<V, O, R>;
-  /** The state as JSON data. */
-  contents(value: V): unknown;
+  readonly lastVersion: number;
+  app(version: number): EmbeddedApplication<V, O, R>;
+  /** The version that a state has migrated to, if states migrate. */
+  versionOf?(value: V): number | undefined;
+  /** The state as JSON data. @param time the latest time in the log */
+  contents(value: V, time: number): unknown;
   tickets(op: O): readonly number[];
   /** The results of the operation's executed commands, in the order of their tickets. */
   results(response: R): readonly unknown[];
@@ -35,10 +38,16 @@ export interface Call {
 
 interface Parts<V, O, R> {
   readonly subject: Subject<V, O, R>;
+  /** Returns the first state of a restored cluster. */
+  readonly restored: (() => V) | undefined;
   readonly sessionTimeout: number;
   readonly rounds: ReadRounds;
   readonly findings: Findings;
   readonly now: () => number;
+}
+
+export function startingWith<V, O, R>(app: EmbeddedApplication<V, O, R>, init: V = app.machine.init): EmbeddedApplication<V, O, R> {
+  return { ...app, machine: { ...app.machine, init } };
 }
 
 export class Replay<V, O, R> {
@@ -47,6 +56,7 @@ export class Replay<V, O, R> {
   private readonly machine: Replicated<O, R, V>;
   /** The state after each index, as JSON, because an application may change its state in place. */
   private readonly states: string[] = [];
+  private readonly values: (string | undefined)[] = [];
   private readonly logged: Set<number> = new Set();
   private readonly results: Map<number, unknown> = new Map();
   private readonly refused: Set<number> = new Set();
@@ -59,7 +69,7 @@ export class Replay<V, O, R> {
 
   constructor(p: Parts<V, O, R>) {
     this.p = p;
-    this.app = p.subject.app();
+    this.app = this.newApp();
     const { machine, executeInSteps: _, ...app } = this.app;
     const execute: typeof machine.execute = (value, op, time = 0) => {
       ensure(time >= this.time, 'MonotonicTime', () => `the time of the commands goes back from ${this.time} to ${time}`);
@@ -80,6 +90,7 @@ export class Replay<V, O, R> {
       if (this.logged.has(ticket)) this.p.findings.count('command-logged-twice');
       this.logged.add(ticket);
     }
+    this.values.push(value);
     this.machine.apply(value);
     this.states.push(this.textOf(this.machine.current()));
   }
@@ -93,6 +104,14 @@ export class Replay<V, O, R> {
       const path = (anyDifference(a, b, '') ?? '').slice(1);
       return `after entry ${index}, ${server} differs from a replay of the log at ${path}: apply depends on more than its arguments, or a snapshot loses data`;
     });
+  }
+
+  /** Whether the first committed entries, followed by these others, give this state. */
+  leadsTo(committed: number, others: readonly (string | undefined)[], value: V): boolean {
+    const machine = replicated(this.newApp(), this.p.sessionTimeout);
+    for (const entry of [...this.values.slice(0, committed), ...others]) machine.apply(entry);
+    const [expected, found] = [machine.value(), value].map((one) => JSON.stringify(this.p.subject.contents(one, machine.time())));
+    return isSameData(expected, found);
   }
 
   /** @param caller its commands must be executed in the order of their calls */
@@ -138,6 +157,11 @@ export class Replay<V, O, R> {
     if (this.answers.length > 0) for (const check of this.answers.splice(0)) check();
   }
 
+  private newApp(): EmbeddedApplication<V, O, R> {
+    const { subject, restored } = this.p;
+    return startingWith(subject.app(subject.lastVersion), restored?.());
+  }
+
   private executed(ticket: number, result: unknown): void {
     ensure(!this.results.has(ticket), 'ExecutedOnce', () => `entry ${this.states.length} executes a command for the second time`);
     this.results.set(ticket, result);
@@ -155,6 +179,6 @@ export class Replay<V, O, R> {
   }
 
   private textOf({ count, machine: { time, sessions, value } }: Counted<V, R>): string {
-    return JSON.stringify({ state: this.p.subject.contents(value), count, time, sessions });
+    return JSON.stringify({ state: this.p.subject.contents(value, time), count, time, sessions });
   }
 }

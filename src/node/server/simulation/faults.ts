@@ -12,8 +12,11 @@ export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift'] 
 const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
 /** Faults that depend on the servers' states. conformance/clusters/simulation injects them. */
 const TARGETED = ['old-folder', 'hold', 'replay', 'depose', 're-elect'] as const;
-export const FAULT_KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES, ...TARGETED];
-export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number] | (typeof TARGETED)[number];
+/** An operator's actions and choices, which conformance/clusters/simulation makes too. */
+export const OPERATIONS = ['settings', 'mixed-leases', 'slow-apply', 'upgrade', 'move', 'export', 'restore'] as const;
+export const FAULT_KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES, ...TARGETED, ...OPERATIONS];
+export type Operation = (typeof OPERATIONS)[number];
+export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number] | (typeof TARGETED)[number] | Operation;
 
 /** The faults of one run. */
 export interface Plan {
@@ -74,6 +77,8 @@ export function planOf(seed: number, without: readonly FaultKind[] = []): Plan {
 export class Faults<P extends Process> {
   /** How often each kind has happened. */
   readonly counts: Map<FaultKind, number> = new Map();
+  /** Called when an episode takes effect, with a test for its end. */
+  onEpisode: (kind: FaultKind, isOver: () => boolean) => void = () => {};
   private readonly plan: Plan;
   private readonly machines: Machines<P>;
   private readonly leader: () => string | undefined;
@@ -113,16 +118,21 @@ export class Faults<P extends Process> {
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
   }
 
+  /** Starts one of the plan's episodes now. */
+  strike(random: Random): void {
+    const [first, ...others] = EPISODES.filter((kind) => this.plan.kinds.includes(kind));
+    if (first !== undefined && !this.isOver) this.happen(random.pick([first, ...others]), random);
+  }
+
   /** Schedules the next episode. Each episode has its own random stream, so it does not depend on the draws of earlier ones. */
   private next(): void {
     const { plan, machines } = this;
-    const [first, ...others] = EPISODES.filter((kind) => plan.kinds.includes(kind));
-    if (first === undefined) return;
+    if (!EPISODES.some((kind) => plan.kinds.includes(kind))) return;
     this.episodes += 1;
     const random = randomOf(plan.seed, `episode ${this.episodes}`);
     machines.after(plan.gap * random.between(0.1, 1.9), () => {
       if (this.isOver) return;
-      this.happen(random.pick([first, ...others]), random);
+      this.strike(random);
       this.next();
     });
   }
@@ -141,30 +151,37 @@ export class Faults<P extends Process> {
     switch (kind) {
       case 'crash':
         this.say(`${victim} loses its power`);
+        this.onEpisode(kind, machines.hasRestarted(victim));
         return machines.crash(victim);
       case 'crash-at-write':
-        return this.failWrite(victim, { type: random.chance(0.5) ? 'crash-before' : 'crash-after' });
+        return this.failWrite(kind, victim, { type: random.chance(0.5) ? 'crash-before' : 'crash-after' });
       case 'disk-error':
-        return this.failWrite(victim, { type: 'error', isMade: random.chance(0.5) });
+        return this.failWrite(kind, victim, { type: 'error', isMade: random.chance(0.5) });
       case 'disk-stall':
-        return this.failWrite(victim, { type: 'stall', for: length });
+        return this.failWrite(kind, victim, { type: 'stall', for: length });
       case 'pause':
         this.say(`${victim} stands still for ${Math.round(length)} ms`);
+        if (machines.process(victim) !== undefined) this.onEpisode(kind, machines.hasPassed(length));
         return machines.pause(victim, length);
       case 'clock-jump': {
         const ahead = Math.round(random.between(-1, 1) * 10 ** random.between(1, 6));
         this.say(`the date of ${victim} is ${ahead} ms ahead`);
+        this.onEpisode(kind, () => false);
         return machines.setClock(victim, { ahead });
       }
       case 'partition':
       case 'one-way':
+        this.onEpisode(kind, machines.hasPassed(length));
         return this.cut(kind, victim, length, random);
     }
   }
 
-  private failWrite(victim: string, fault: WriteFault): void {
+  private failWrite(kind: FaultKind, victim: string, fault: WriteFault): void {
+    const { machines } = this;
     this.say(`the next write of ${victim}: ${fault.type}`);
-    this.machines.failWrite(victim, fault);
+    machines.failWrite(victim, fault, () =>
+      this.onEpisode(kind, fault.type === 'stall' ? () => !machines.isWriting(victim) : machines.hasRestarted(victim)),
+    );
   }
 
   /** Restarts a process after a delay. Call it for every process that ends. */

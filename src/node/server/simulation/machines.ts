@@ -1,4 +1,5 @@
 import { type Random, randomOf } from '../../../replica/random.ts';
+import type { Identity } from '../disk/identity.ts';
 import type { Envelope } from '../world/envelope.ts';
 import type { Cancel, Change, ChunkStore, Done, Key, World } from '../world/world.ts';
 
@@ -89,6 +90,7 @@ interface Clock {
 export interface Folder {
   readonly records: readonly (readonly [Key, string])[];
   readonly chunks: ReadonlyMap<string, Uint8Array>;
+  readonly identity?: Identity | undefined;
 }
 
 /** A live view of the data that a machine would keep in a crash. */
@@ -116,10 +118,11 @@ interface Machine<P> {
   records: Records;
   /** The chunks of snapshots, which belong to the same disk as the records. */
   readonly chunks: Map<string, Uint8Array>;
+  identity?: Identity | undefined;
   clock: Clock;
   run: Run<P> | undefined;
   /** The fault to inject into the next write. */
-  fault: WriteFault | undefined;
+  fault: (WriteFault & { readonly strikes?: () => void }) | undefined;
   starts: number;
 }
 
@@ -166,6 +169,19 @@ export class Machines<P extends Process> {
     return this.machines.get(name)?.run?.process;
   }
 
+  /** Returns a test for whether this much time has passed. */
+  hasPassed(milliseconds: number): () => boolean {
+    const end = this.time + milliseconds;
+    return () => this.time >= end;
+  }
+
+  /** Returns a test for whether the machine has started another process. */
+  hasRestarted(name: string): () => boolean {
+    const machine = this.machine(name);
+    const { starts } = machine;
+    return () => machine.starts > starts;
+  }
+
   /** Whether the machine's process has a pending write. */
   isWriting(name: string): boolean {
     return (this.machines.get(name)?.run?.writes ?? 0) > 0;
@@ -194,14 +210,19 @@ export class Machines<P extends Process> {
 
   /** Copies the machine's disk at one moment. */
   folder(name: string): Folder {
-    const { records, chunks } = this.machine(name);
-    return { records: records.read(), chunks: new Map(chunks) };
+    const { records, chunks, identity } = this.machine(name);
+    return { records: records.read(), chunks: new Map(chunks), identity };
+  }
+
+  writeIdentity(name: string, identity: Identity): void {
+    this.machine(name).identity = identity;
   }
 
   /** Kills the machine's process, and replaces its disk with a copy. */
-  replaceFolder(name: string, { records, chunks }: Folder): void {
+  replaceFolder(name: string, { records, chunks, identity }: Folder): void {
     const machine = this.machine(name);
     this.end(machine, undefined);
+    machine.identity = identity;
     machine.records = new Records();
     machine.records.apply(records.map(([key, value]) => ({ key, value })));
     machine.chunks.clear();
@@ -216,9 +237,9 @@ export class Machines<P extends Process> {
     this.events.push(this.time + milliseconds, undefined, () => this.resume(run));
   }
 
-  /** Injects a fault into the machine's next write. */
-  failWrite(name: string, fault: WriteFault): void {
-    this.machine(name).fault = fault;
+  /** Injects a fault into the machine's next write. @param strikes called when that write begins */
+  failWrite(name: string, fault: WriteFault, strikes?: () => void): void {
+    this.machine(name).fault = { ...fault, ...(strikes && { strikes }) };
   }
 
   /** Sets the speed of a machine's clocks and the offset of its wall-clock time. */
@@ -368,6 +389,7 @@ export class Machines<P extends Process> {
     if (machine.run !== run) return;
     const { fault } = machine;
     machine.fault = undefined;
+    fault?.strikes?.();
     run.writes += 1;
     if (fault?.type === 'crash-before') return this.after(0, () => this.endRun(machine, run));
     const [least, most] = this.latency;

@@ -8,7 +8,18 @@ const SEEDS = 200;
 
 const calm = mixOf(1, FAULT_KINDS);
 const server = { ...calm.server, election: 300, heartbeat: 100, snapshotSize: 1000, gateway: { window: 10, patience: 3000, retry: 100 } };
-const base: Mix = { ...calm, server, machine: undefined, hasChunks: true, leaseReads: true, changes: 0, spares: 0, padding: 0 };
+const base: Mix = {
+  ...calm,
+  server,
+  machine: undefined,
+  hasChunks: true,
+  leaseReads: true,
+  changes: 0,
+  spares: 0,
+  padding: 0,
+  haste: 0,
+  hasExpiry: false,
+};
 
 /** Each of these enables one family of faults in every seed, which saves runs. */
 export const ELECTIONS: Mix = {

@@ -14,8 +14,8 @@ export async function tracedRun(options: Pick<RunOptions, 'protocol' | 'seed' | 
     ...options,
     nodes: 3,
     groups: 1,
-    // No trace specification allows a disk to revert to an older state.
-    without: ['old-folder'],
+    // No trace specification allows a disk to revert to an older state, or leases to differ.
+    without: ['old-folder', 'mixed-leases'],
     trace: (server, text) => {
       if (!logs.has(server)) logs.set(server, []);
       logs.get(server)?.push(...text.trimEnd().split('\n'));
@@ -31,5 +31,5 @@ export const EVENTFUL: Partial<Mix> = {
   plan: { ...planOf(1), kinds: ['crash'], conditions: CALM, latency: [0.1, 2], gap: 300, length: 100 },
   leaders: { kinds: [], tenure: 0 },
   messages: { hold: 0, replay: 0 },
-  ...{ machine: undefined, leaseReads: true, pause: 100, padding: 0, changes: 0, spares: 0 },
+  ...{ machine: undefined, leaseReads: true, pause: 100, padding: 0, changes: 0, spares: 0, operations: [], haste: 0, hasExpiry: false },
 };
