@@ -358,6 +358,7 @@ export class Loop<T> {
     const { replica, limits } = this;
     const polled = decodePoll(event.m);
     if (polled !== undefined) return this.deliverPoll(event.from, polled);
+    if (this.poll.isOpen) this.poll.heard(event.from, replica.terms(event.m));
     const { term, commit } = this.current;
     const isFree = limits.takesPart && limits.candidates === 'all' && limits.floor < term;
     if (!isFree && !admits(limits, replica.view().term, event.from, replica.terms(event.m))) {
@@ -409,7 +410,7 @@ export class Loop<T> {
 
   private campaignIfSupported(): void {
     const { poll } = this;
-    if (!poll.isOpen || !this.replica.wouldElect(poll.supporters)) return;
+    if (!poll.isOpen || !(poll.hasLeadersSupport || this.replica.wouldElect(poll.supporters))) return;
     poll.close();
     if (this.mayCampaign) this.handle({ type: 'ElectionTimeout' });
   }

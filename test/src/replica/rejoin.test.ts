@@ -96,3 +96,24 @@ it("raft: an intact learner's delayed rejection makes the leader forget its prog
   expect(cluster.machines.get(j)?.list).toEqual([...VALUES, 'missed', 'last']);
   expect(validated('raft', cluster)).toMatchObject({ verdict: 'explained' });
 });
+
+it('multi-paxos: a member that returns with a higher ballot catches up, although most of the voters that it knows are gone', () => {
+  const cluster = new Cluster('multi-paxos', 1, false, { a: {}, b: {}, c: {}, d: {}, e: {} });
+  cluster.run(3000);
+  const { node } = cluster.leader() ?? expect.fail('nobody leads');
+  const { voters, leader = '' } = node.status();
+  const [j = '', ...gone] = voters.filter((name) => name !== leader);
+  cluster.passes = ({ from, to }) => from !== j && to !== j;
+  expect(node.change({ type: 'ChangeVoters', voters: [leader] })).toMatchObject({ accepted: true });
+  cluster.run(2000);
+  for (const name of gone) cluster.machines.delete(name);
+  // Meanwhile j has promised a ballot that the leader has never heard of.
+  const { stored } = cluster.machines.get(j) ?? expect.fail();
+  for (const [key, value] of stored) stored.set(key, value.replace(/"maxBal":\d+/, '"maxBal":1000'));
+  cluster.start(j);
+  cluster.passes = () => true;
+  node.propose('x');
+  expect(node.change({ type: 'AddLearner', j })).toMatchObject({ accepted: true });
+  cluster.run(10_000);
+  expect(cluster.machines.get(j)?.list).toEqual(['x']);
+});
