@@ -20,6 +20,7 @@ import type { Node } from './servers.ts';
 
 /** The limit of the linearizability search, per key. */
 const MAX_CONFIGURATIONS = 50_000;
+const RETRY_MS = 10;
 
 type Op = KeyOp | Extract<StoreOp, { readonly type: 'put' }>;
 
@@ -209,7 +210,7 @@ export class Clients implements Workload {
   /** Sends the operation to the client's server. If that server is down, tries a random one a little later. */
   private ask(client: Client, asked: Asked): void {
     if (this.machines.process(client.server) === undefined) {
-      this.machines.after(10, () => {
+      this.machines.after(RETRY_MS, () => {
         client.server = this.anyServer();
         if (client.waiting === asked) this.ask(client, asked);
       });
@@ -258,7 +259,9 @@ export class Clients implements Workload {
     const { machines, random } = this;
     const withLeader = machines.names.filter((name) => machines.process(name)?.server.status().groups[client.group]?.leader !== undefined);
     client.server = withLeader[random.below(withLeader.length)] ?? this.anyServer();
-    this.ask(client, asked);
+    // Without a pause, a command that is refused during an upgrade would be repeated thousands of times.
+    const turn = ++client.asked;
+    machines.after(RETRY_MS, () => void (client.asked === turn && this.ask(client, asked)));
   }
 
   private answer(client: Client, asked: Asked, response: KvResponse): void {
