@@ -21,6 +21,31 @@ IsBounded(net) == Cardinality(net \cup blocked) <= MaxMessages
 RestoresComeFirst == restores < MaxRestores => restores' > restores \/ blocked' # blocked
 
 -----------------------------------------------------------------------------
+\* The models named "changes" follow no scenario. These operators keep them small.
+
+\* Losing all messages makes room for new ones, so MaxMessages does not limit a behaviour's length.
+LoseAll(net) == net' = {} /\ blocked' = {} /\ UNCHANGED <<recoveryVars, operatorVars>>
+
+\* While messages are in flight, the only new messages are replies, and the operator waits. So does
+\* the first leader, whose log and commit index are `progress`.
+OneExchangeAtATime(net, progress, IsReply(_)) ==
+    net \cup blocked # {} =>
+        /\ UNCHANGED operatorVars
+        /\ restores = 0 => progress' = progress
+        /\ \A m \in net' \ (net \cup blocked) : IsReply(m)
+
+\* The servers that i waits for, or whose answers are out of date.
+Due(i, views) ==
+    Silent(SurveyOf(i, views)) \cup ServersOf({a \in surveyed[i] : a # AnswerOf(StandingOf(a.server, views), {a})})
+
+\* A restored server finds its witness and gets the due answers before anything else happens.
+AnswersComeFirst(views) ==
+    \/ blocked' # blocked \/ restores' > restores
+    \/ IF \E i \in Everyone : mode[i] = "checking"
+       THEN mode' # mode
+       ELSE (\E i \in Everyone : mode[i] = "old" /\ Due(i, views) # {}) => surveyed' # surveyed
+
+-----------------------------------------------------------------------------
 \* Each bug model replaces one rule with one of these operators.
 
 Always(x) == TRUE

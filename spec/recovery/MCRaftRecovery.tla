@@ -45,4 +45,18 @@ ElectionComesFirst ==
     /\ restores > 0 => elections # {} /\ votedFor[s3] = s3
     /\ restores = 1 => \A i \in Server : mode[i] # "old" /\ Cardinality(unaware[i]) # 1
     /\ \A m \in msgs : HeaderOf(m).election # Absent
+
+-----------------------------------------------------------------------------
+\* Commands, changes, losses and restores follow the first commit in any order.
+Lose == LoseAll(msgs) /\ UNCHANGED <<forgettable, otherVars>>
+AnyOrder == Committed(Everyone, {}) /\ [][RecoveryNext \/ Lose]_<<vars, folderVars>>
+OnlyFirst == {{s1}}
+
+IsReply(m) == "from" \in DOMAIN m
+InTurns == OneExchangeAtATime(msgs, <<log[s1], commitIndex[s1]>>, IsReply) /\ AnswersComeFirst(Views)
+
+\* Only an election follows the restore, and no election precedes it.
+EndsWithElection ==
+    /\ restores' = 0 => UNCHANGED currentTerm
+    /\ restores = MaxRestores => UNCHANGED log /\ \A m \in msgs' : HeaderOf(m).election # Absent
 =============================================================================

@@ -6,7 +6,11 @@
 (***************************************************************************)
 EXTENDS PullRaftRecovery, PullRaftReconfig
 
-IsSettled(i) == state[i] = "Primary" /\ LogIsHeld(i) /\ (config[i].term = currentTerm[i] => ConfigIsHeld(i))
+\* A primary commits only while this holds. If only its own folder had the configuration, no member
+\* could tell later whose reports had counted.
+VotersKnowConfig(i) == config[i].term = currentTerm[i] => ConfigIsHeld(i)
+
+IsSettled(i) == state[i] = "Primary" /\ LogIsHeld(i) /\ VotersKnowConfig(i)
 
 ConfigViewOf(i) ==
     [term |-> ViewOf(i).term, commit |-> ViewOf(i).commit, rank |-> ViewOf(i).rank,
@@ -31,8 +35,15 @@ LoadFolder(i, folder) ==
 -----------------------------------------------------------------------------
 ConfigFilter == Filter(msgs, ConfigAdmitted) /\ UNCHANGED <<forgettable, otherVars, base, configVars>>
 
+\* A member may adopt a configuration before it has the log. So the primary waits until a majority of
+\* the new voters has the committed entries, or one old folder among them could lose an entry.
+NewVotersHoldLog(i, voters) == IsMajority(Reported(i, commitPoint[i].index), voters)
+
 ConfigProtocolStep ==
     /\ ReconfigNext
+    /\ \A i \in Everyone : state[i] = "Primary" /\ commitPoint'[i] # commitPoint[i] => VotersKnowConfig(i)
+    /\ \A i \in Everyone :
+        state[i] = "Primary" /\ config'[i].voters # Voters(i) => NewVotersHoldLog(i, config'[i].voters)
     /\ \A i \in Everyone :
         state'[i] \in {"DryRunCandidate", "Candidate"} /\ ConfigTimeout(i) => MayCampaign(i, ConfigViews)
     /\ UNCHANGED folderVars

@@ -68,9 +68,14 @@ IsFiltered == msgs = Admitted(msgs, Views, HeaderOf)
 
 FilterMessages == Filter(msgs, Admitted(msgs, Views, HeaderOf)) /\ UNCHANGED <<forgettable, otherVars>>
 
+\* A leader commits nothing by a configuration that its majority lacks. If only the leader's folder had
+\* the configuration, no server could tell later whose acknowledgements had counted.
+CoversConfig(i, n) == \A k \in ConfigIndexes(i) : k <= n
+
 ProtocolStep ==
     /\ IsFiltered
     /\ Next
+    /\ \A i \in Everyone : state'[i] = "Leader" /\ commitIndex'[i] > commitIndex[i] => CoversConfig(i, commitIndex'[i])
     /\ \A i \in Everyone : Campaigning(i) => MayCampaign(i, Views)
     /\ UNCHANGED folderVars
 

@@ -99,10 +99,14 @@ Answer(i, j, views) ==
 \* With its first answer, j forgets which entries i had confirmed.
 MustForget(j, i) == mode[i] = "old" /\ j \notin ServersOf(StillValid(i, j))
 
-\* A quorum of answers is not enough, because it may consist of old copies. The learners may have
-\* become voters since, so they are asked too. The only voter asks all servers.
+\* A quorum of answers is not enough, because it may consist of old copies. One of two voters also
+\* asks the learners, because it could have promoted one and committed with it alone. The only voter
+\* asks all servers.
 Checkers(i, view) ==
-    IF UNION ItemsOf(view.voters) = {i} THEN Everyone ELSE Optional(view, "learners", {}) \cup UNION ItemsOf(view.voters)
+    LET voters == UNION ItemsOf(view.voters)
+    IN  IF voters = {i} THEN Everyone
+        ELSE IF Cardinality(voters) > 2 THEN voters
+        ELSE voters \cup Optional(view, "learners", {})
 HasChecked(i, views) == unaware[i] \cap Checkers(i, views[i]) \subseteq Gone
 
 BecomeNormal(i) ==

@@ -32,6 +32,7 @@ import {
   ConfigOf,
   HasCommittedInTerm,
   Id,
+  IsMajority,
   IsQuorum,
   LastIndex,
   LastPosition,
@@ -146,6 +147,16 @@ function answerWaiting(c: PullRaftConfig, i: string, stays: typeof isUpToDate): 
   };
 }
 
+/** PullRaftReconfigRecovery!VotersKnowConfig. A configuration from an older term is about to be stamped with the current term. */
+function votersKnowConfig(s: PullRaftState): boolean {
+  return s.config?.term !== s.currentTerm || ConfigIsHeld(s);
+}
+
+/** A primary commits nothing until the requested voters are in force and know it. That also lets them reach its commit point under load. */
+export function mayCommit(c: PullRaftConfig, s: PullRaftState & Pick<RunningMember, 'wanted'>): boolean {
+  return s.state === 'Primary' && votersKnowConfig(s) && (s.wanted === undefined || compare(s.wanted.voters, ConfigOf(c, s).voters) === 0);
+}
+
 /** Takes the actions that the last change may have enabled, because no later event would trigger them. */
 function settle(c: PullRaftConfig, i: string): Course {
   const lead = andThen(take(c, i, { type: 'BecomePrimary' }), (run) =>
@@ -154,7 +165,7 @@ function settle(c: PullRaftConfig, i: string): Course {
   return inTurn(
     when((s) => s.state === 'DryRunCandidate', take(c, i, { type: 'BecomeCandidate' })),
     when((s) => s.state === 'Candidate', lead),
-    when((s) => s.state === 'Primary' && s.commitPoint.index < LastIndex(s), take(c, i, { type: 'AdvanceCommitPoint' })),
+    when((s) => mayCommit(c, s) && s.commitPoint.index < LastIndex(s), take(c, i, { type: 'AdvanceCommitPoint' })),
     when((s) => s.reading.batch.length > 0, take(c, i, { type: 'AnswerReads' })),
     answerWaiting(c, i, (s, m) => mayWait(c, s, m)),
   );
@@ -258,7 +269,7 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
       settled(inTurn(...inputs(m).map((input) => take(c, i, input)))),
     )
     .with({ type: 'ConfigRequest' }, (m) => receiveConfig(c, i, m))
-    .with({ type: 'ConfigResponse' }, (m) => take(c, i, { type: 'HandleConfigResponse', m }))
+    .with({ type: 'ConfigResponse' }, (m) => andThen(take(c, i, { type: 'HandleConfigResponse', m }), settle(c, i)))
     .exhaustive();
 }
 
@@ -306,9 +317,7 @@ export function isChange(event: PullRaftEvent): event is MemberChange {
 export function whyNotNow(c: PullRaftConfig, i: string, s: RunningMember): string | undefined {
   if (s.wanted !== undefined) return 'the previous change is not complete yet';
   if (!HasCommittedInTerm(s)) return 'it has committed nothing in its term yet';
-  // A configuration from an older term is no obstacle, because the change begins by stamping it with the current term.
-  const isUnconfirmed = s.config?.term === s.currentTerm && !ConfigIsHeld(s);
-  if (isUnconfirmed) return 'a majority has not confirmed yet who the members are';
+  if (!votersKnowConfig(s)) return 'a majority has not confirmed yet who the members are';
   return LogIsHeld(c, i, s) ? undefined : 'a majority of the voters has not reported yet what is committed';
 }
 
@@ -348,6 +357,14 @@ export function nextMembers({ voters, learners }: Members, wanted: Members): Mem
   return { voters: next, learners: sortedSet(rest) };
 }
 
+/**
+ * PullRaftReconfigRecovery!NewVotersHoldLog. A change waits until a majority of the next voters has the committed entries, because one old
+ * folder among them could otherwise lose an entry.
+ */
+function awaitsNewVoters(c: PullRaftConfig, i: string, s: RunningMember): boolean {
+  return s.wanted !== undefined && !IsMajority(Reported(c, i, s, s.commitPoint.index), nextMembers(ConfigOf(c, s), s.wanted).voters);
+}
+
 /** Sends the configuration to `names`, and a heartbeat to every current member. */
 function announce(c: PullRaftConfig, i: string, names: readonly string[]): Course {
   return (run) => {
@@ -374,7 +391,7 @@ function advanceChange(c: PullRaftConfig, i: string): Course {
     if (state.state !== 'Primary') return wanted === undefined ? run : { ...run, state: withoutWanted(state) };
     const config = ConfigOf(c, state);
     if (config.term < state.currentTerm) return andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, allMembers(config)))(run);
-    if (wanted === undefined) return run;
+    if (wanted === undefined || awaitsNewVoters(c, i, state)) return run;
     const { voters, learners } = config;
     if (compare([voters, learners], [wanted.voters, wanted.learners]) === 0) {
       if (!ConfigIsHeld(state)) return run;
@@ -416,8 +433,10 @@ function requestChange(c: PullRaftConfig, i: string, change: MemberChange): Cour
     const wanted = changed(c, i, run.state, change);
     if (typeof wanted === 'string') return run;
     const after = advanceChangeFully(c, i)({ ...run, state: { ...run.state, wanted } });
-    // A change that cannot begin immediately is refused too.
-    return after.taken.length === 0 ? run : after;
+    if (after.taken.length > 0) return after;
+    // An event without actions counts as refused, so a change that has to wait begins with heartbeats.
+    const waiting = awaitsNewVoters(c, i, after.state) ? announce(c, i, none())(after) : after;
+    return waiting.taken.length === 0 ? run : waiting;
   };
 }
 

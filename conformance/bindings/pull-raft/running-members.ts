@@ -13,7 +13,8 @@ import {
   type PullRaftModelConfig,
   type RunningMember,
 } from '../../../src/pull-raft/index.ts';
-import { Overlap } from '../../../src/pull-raft/log.ts';
+import { IsMajority, Overlap, Reported } from '../../../src/pull-raft/log.ts';
+import { nextMembers } from '../../../src/pull-raft/step.ts';
 import { type Handled, type Rule, took } from './running.ts';
 
 /** A learner may get a vote if it lacks at most this many full responses of committed entries. */
@@ -56,13 +57,20 @@ function configReceivers(c: PullRaftModelConfig, handled: Handled): readonly str
   return without(allMembers(before.config), before.heldBy ?? none());
 }
 
+/** PullRaftReconfigRecovery!NewVotersHoldLog, for the next step towards `goal`. */
+function newVotersHoldLog(c: PullRaftModelConfig, i: string, s: RunningMember, goal: Members): boolean {
+  return IsMajority(Reported(c, i, s, s.commitPoint.index), nextMembers(ConfigOf(c, s), goal).voters);
+}
+
 /** True if the primary's own state allows it to begin this change. */
 function canBegin(c: PullRaftModelConfig, i: string, s: RunningMember, change: MemberChange): boolean {
   const { voters, learners, version, term } = ConfigOf(c, s);
   const { currentTerm, lastPosition, commitPoint } = s;
   const isOld = term < currentTerm;
   const isReady = s.state === 'Primary' && s.wanted === undefined && HasCommittedInTerm(s) && LogIsHeld(c, i, s);
-  if (!isReady || !(isOld || (version !== c.bounds.maxVersion && ConfigIsHeld(s)))) return false;
+  const mustWait = !newVotersHoldLog(c, i, s, requested({ voters, learners }, change));
+  const isInBounds = mustWait ? within(c.bounds.heartbeating, i) : version !== c.bounds.maxVersion;
+  if (!isReady || !(isOld || (isInBounds && ConfigIsHeld(s)))) return false;
   const mayVote = (j: string): boolean => {
     const position = j === i ? commitPoint : at(lastPosition, j);
     const isClose = commitPoint.index - position.index <= RESPONSES_BEHIND * (c.maxEntries ?? 0);
@@ -130,7 +138,20 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
   PursuesWhatIsWanted: (c, { a, state }) => {
     const { wanted, config } = state;
     if (wanted === undefined || config === undefined || isSame(config, wanted)) return true;
-    return !ConfigIsHeld(state) || config.version === c.bounds.maxVersion || !LogIsHeld(c, a.i, state);
+    return (
+      !ConfigIsHeld(state) ||
+      config.version === c.bounds.maxVersion ||
+      !LogIsHeld(c, a.i, state) ||
+      !newVotersHoldLog(c, a.i, state, wanted)
+    );
+  },
+  /** A primary changes the voters only if a majority of the new voters has the committed entries, and commits nothing until they confirm. */
+  WaitsForNewVoters: (c, handled) => {
+    const { a, state } = handled;
+    const isWaiting = state.wanted !== undefined && compare(state.wanted.voters, ConfigOf(c, state).voters) !== 0;
+    const isUnconfirmed = state.state === 'Primary' && state.config !== undefined && !ConfigIsHeld(state);
+    if ((isWaiting || isUnconfirmed) && took(handled, 'AdvanceCommitPoint')) return false;
+    return !took(handled, 'Reconfigure') || state.state !== 'Primary' || LogIsHeld(c, a.i, state);
   },
   /** A primary has stamped its configuration with its term exactly if it knows of any change. */
   StampsItsConfig: (c, handled) => {

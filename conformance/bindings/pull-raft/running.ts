@@ -9,6 +9,7 @@ import {
   ConfigOf,
   inputs,
   isBetweenMembers,
+  isChange,
   LastIndex,
   LastPosition,
   LastTerm,
@@ -138,11 +139,11 @@ const RULES: Readonly<Record<string, Rule>> = {
     const isDue = isTold || LastIndex(state) > LastIndex(before) || (switches(handled) && !took(handled, 'Rollback'));
     return took(handled, 'UpdatePosition') === (isDue && state.syncSource !== undefined);
   },
-  /** A primary sends heartbeats to exactly its members: when it is elected, when its timer expires, and when its configuration changes. */
+  /** A primary sends heartbeats to exactly its members: when it is elected, when its timer expires, and at each step of a change. */
   SendsHeartbeats: (c, handled) => {
     const { a, before, state, send } = handled;
-    const hasNewConfig = took(handled, 'BringConfig') || took(handled, 'Reconfigure');
-    const isDue = hasNewConfig || took(handled, 'BecomePrimary') || (a.type === 'HeartbeatTimeout' && before.state === 'Primary');
+    const isChanging = took(handled, 'BringConfig') || took(handled, 'Reconfigure') || (isChange(a) && state !== before);
+    const isDue = isChanging || took(handled, 'BecomePrimary') || (a.type === 'HeartbeatTimeout' && before.state === 'Primary');
     const due = (s: RunningMember): readonly string[] =>
       isDue && within(c.bounds.heartbeating, a.i) ? heartbeatReceivers(c, s).filter((j) => j !== a.i) : [];
     const told = send.flatMap((m) => (m.type === 'HeartbeatRequest' ? [m.to] : []));
@@ -211,7 +212,7 @@ export function runningProperties(
 }
 
 /** A member must take these actions as soon as they are enabled, because no later event would trigger them. */
-const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AdvanceCommitPoint', 'AnswerReads'] as const;
+const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AnswerReads'] as const;
 
 /** The steps that a member must take for an event: what the event asks for, and then every enabled action in `AT_ONCE`. */
 export function owedSteps(
@@ -256,11 +257,14 @@ export function owedSteps(
     const { i } = a;
     const [before, after] = [at(from.processes, i), at(to.processes, i)];
     const { wanted, config: known } = after;
+    const hasWantedVoters = wanted === undefined || compare(wanted.voters, known?.voters) === 0;
+    const mayCommit = hasWantedVoters && (known?.term !== after.currentTerm || ConfigIsHeld(after));
     // A primary that has removed itself hands over as soon as it can.
-    const isDone = wanted !== undefined && compare(wanted.voters, known?.voters) === 0 && ConfigIsHeld(after);
+    const isDone = wanted !== undefined && hasWantedVoters && ConfigIsHeld(after);
     return [
       ...asked(a, to, from),
       ...at(settled, i),
+      ...(mayCommit ? [specStep({ type: 'AdvanceCommitPoint', i })] : []),
       ...(isDone && !wanted.voters.includes(i) ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j })) : []),
       ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap((m) => answers(m, to)),
     ];

@@ -20,6 +20,7 @@ import {
   sender,
   Voters,
 } from '../../../src/raft/index.ts';
+import { Committable, ConfigIndexes } from '../../../src/raft/log.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../runner/index.ts';
 import { withDeepModels } from '../common/deep.ts';
@@ -100,6 +101,11 @@ function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties'
       if (next === undefined || !bounds.transferable.includes(next)) return true;
       return to.network.some((m) => m.type === 'TimeoutNowRequest' && m.to === next && m.leaderId === a.i && m.term === after.currentTerm);
     },
+    /** RaftRecovery!CoversConfig: a leader's commit includes the configuration by which it has counted. */
+    CommitsCoverConfig: (a, to, from) => {
+      const [before, { state, commitIndex }] = [at(from.processes, a.i), at(to.processes, a.i)];
+      return state !== 'Leader' || commitIndex === before.commitIndex || ConfigIndexes(before).every((n) => n <= commitIndex);
+    },
     /** A leader that stays in office starts a transfer only on request. */
     HandsOverWhenAsked: (a, to, from) =>
       a.type === 'TransferLeadership' || at(to.processes, a.i).transferee === undefined || at(from.processes, a.i).transferee !== undefined,
@@ -117,7 +123,7 @@ function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties'
 }
 
 /** A server must take these actions as soon as they are enabled, because no later event triggers them. */
-const AT_ONCE = ['BecomeCandidate', 'BecomeLeader', 'AdvanceCommitIndex', 'Apply', 'AnswerReads', 'LeaveJoint', 'Retire'];
+const AT_ONCE = ['BecomeCandidate', 'BecomeLeader', 'Apply', 'AnswerReads', 'LeaveJoint', 'Retire'];
 
 /** The actions by which a leader brings a follower up to date. At most one of them is enabled at a time. */
 const REPLICATION = ['AppendEntries', 'InstallSnapshot'];
@@ -148,6 +154,7 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
     ...[...AT_ONCE, ...(dialect.atOnce ?? [])].map((type) => specStep({ type, i })),
     ...servers.map((j) => specStep({ type: 'SendTimeoutNow', i, j })),
   ]);
+  const commits = mapOf(servers, (i) => specStep({ type: 'AdvanceCommitIndex', i }));
   const heard = kept((m: Parameters<typeof delivery>[0]) => ({
     term: specStep({ type: 'UpdateTerm', i: m.to, t: m.term }),
     handled: once(specStep(actionOf(m.to, delivery(m)))),
@@ -177,7 +184,10 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
   return (a, to, from) => {
     const [before, after] = [at(from.processes, a.i), at(to.processes, a.i)];
     const hasNewEntries = !pipelining && after.state === 'Leader' && (before.state !== 'Leader' || LastIndex(after) > LastIndex(before));
-    return [...(a.type === 'Receive' ? received(a, to) : requested(a)), ...at(settled, a.i), ...(hasNewEntries ? at(toAll, a.i) : [])];
+    const coversConfig = ConfigIndexes(after).every((n) => n <= (Committable(a.i, after) ?? after.commitIndex));
+    const commit = coversConfig ? [at(commits, a.i)] : [];
+    const caused = a.type === 'Receive' ? received(a, to) : requested(a);
+    return [...caused, ...commit, ...at(settled, a.i), ...(hasNewEntries ? at(toAll, a.i) : [])];
   };
 }
 

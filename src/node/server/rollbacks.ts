@@ -226,10 +226,17 @@ export class Rollbacks {
     this.update();
   }
 
-  /** The members that have not answered the check. Learners may have become voters since. The only voter asks all listed servers. */
+  /**
+   * The servers that have not answered the check. One of two voters also asks the learners, because it could have promoted one and
+   * committed with it alone. The only voter asks all listed servers.
+   */
   private unheard(): readonly string[] {
     const { self, recoverWithout = [] } = this.p.settings;
-    const asked = new Set(this.isOnlyVoter ? this.p.others() : this.p.groups.flatMap(({ loop }) => membersOf(loop.view)));
+    const asked = new Set(
+      this.isOnlyVoter
+        ? this.p.others()
+        : this.p.groups.flatMap(({ loop }) => (electors(loop.view).length > 2 ? electors(loop.view) : membersOf(loop.view))),
+    );
     const hasAnswered = ({ isLinked, isEarlierRelease }: Peer): boolean => isLinked || isEarlierRelease;
     return [...asked].filter((name) => name !== self && !recoverWithout.includes(name) && !hasAnswered(this.peer(name)));
   }

@@ -16,6 +16,7 @@ import {
   type PullRaftMessage,
   type PullRaftState,
 } from '../../pull-raft/index.ts';
+import { mayCommit } from '../../pull-raft/step.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
 
@@ -63,7 +64,7 @@ function due(
       return [{ type: 'UpdateTerm', t: m.term }, ...('snapshot' in m ? handlers.filter(({ type }) => type === 'InitialSync') : handlers)];
     })
     .with({ type: 'ElectionTimeout' }, () => [{ type: 'Timeout' }])
-    .with({ type: 'HeartbeatTimeout' }, () => (state.state === 'Primary' ? [{ type: 'AdvanceCommitPoint' }] : []))
+    .with({ type: 'HeartbeatTimeout' }, () => (mayCommit(c, state) ? [{ type: 'AdvanceCommitPoint' }] : []))
     .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, (request) => [request])
     .with({ type: 'TakeSnapshot' }, () => [{ type: 'TakeSnapshot' }])
     .with({ type: 'TransferLeadership' }, ({ j }) => (c.servers.includes(j) ? [{ type: 'StepDown', j }] : []))

@@ -14,6 +14,7 @@ import {
   type RaftState,
   sender,
 } from '../../raft/index.ts';
+import { mayCommit } from '../../raft/step.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
 import type { ReplicaInput } from '../protocols/raft.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
@@ -63,7 +64,7 @@ function due(
   return match<ReplicaEvent<RaftMessage>, readonly RaftInput[]>(event)
     .with({ type: 'Receive' }, ({ m }) => (isBetweenServers(c, m) && m.to === i ? [{ type: 'UpdateTerm', t: m.term }, delivery(m)] : []))
     .with({ type: 'ElectionTimeout' }, () => (taken.length > 0 ? [] : [{ type: 'Timeout' }, { type: 'ForgetLeader' }]))
-    .with({ type: 'HeartbeatTimeout' }, () => (state.state === 'Leader' ? [{ type: 'AdvanceCommitIndex' }] : []))
+    .with({ type: 'HeartbeatTimeout' }, () => (mayCommit(i, state) ? [{ type: 'AdvanceCommitIndex' }] : []))
     .with({ j: P.string }, (request) => (c.servers.includes(request.j) ? [request] : []))
     .with({ type: P.union('ClientRequest', 'ClientRead', 'TakeSnapshot', 'AbortTransfer') }, (request) => [request])
     .exhaustive();

@@ -53,3 +53,20 @@ it('a server that is recovering from data loss grants pre-votes only to the memb
   for (const from of ['b', 'c', 'removed']) loop.receive(from, { kind: 'protocol', m: { type: 'Poll', id: 1, term: 5, commit: 0 } });
   expect(loop.ready().sendAfterWrite).toMatchObject([{ to: 'c', body: { m: { type: 'Support' } } }]);
 });
+
+it('in a joint configuration, a restored server supports no candidate that is behind an intact outgoing voter', () => {
+  const joint = [['a'], ['a', 'b', 'c']];
+  const limits = limitsOf(standing('a', 1, 5, joint, true), standing('b', 1, 9, joint), standing('c', 1, 5, joint));
+  expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
+});
+
+it('while MultiPaxos shrinks five voters to two, a restored server promises a ballot only after all three departing voters', () => {
+  const both = [[...'ab'], [...'abcde']];
+  const own = { ...standing('a', 1, 0, both, true), promised: [] };
+  const others = [...'cde'].map((name) => standing(name, 7, 9, both));
+  const expected = (promised?: readonly string[]) => limitsOf(own, { ...standing('b', 7, 5, both), promised }, ...others).expected;
+  const request = { from: 'b', election: 7, isGrant: false };
+  expect(expected([...'bcde'])).toContainEqual(request);
+  expect(expected([...'bcd'])).not.toContainEqual(request);
+  expect(expected(undefined), 'a candidate of an earlier release').not.toContainEqual(request);
+});
