@@ -5,7 +5,7 @@ import { bindings } from '../../conformance/bindings/index.ts';
 import { parseConfig } from '../../conformance/checker/index.ts';
 import { purposeOf } from '../../conformance/explorer/session/catalogue.ts';
 import { isDefault, titleOf } from '../../conformance/runner/compare/binding.ts';
-import type { Coverage } from './features/coverage.ts';
+import type { Coverage, FeaturePair } from './features/coverage.ts';
 import { type ApalacheEntry, apalacheOf, type ModelEntry, modelsOf, root } from './manifest.ts';
 
 type Row = readonly string[];
@@ -105,12 +105,23 @@ function apalacheSection(folder: string): readonly string[] {
   ];
 }
 
-function pairsSection({ title, features, pairs, apart }: Coverage): string {
-  const cell = (a: string, b: string): string => {
-    const pair = pairs.find(({ features: [first, second] }) => first === b && second === a);
-    if (pair === undefined) return '';
-    return pair.exhaustive > 0 ? count(pair.exhaustive) : pair.walks > 0 ? 'walks' : 'none';
-  };
+function pairCell(pairs: readonly FeaturePair[], row: string, column: string): string {
+  const pair = pairs.find(({ features: [first, second] }) => first === column && second === row);
+  if (pair === undefined) return '';
+  return pair.exhaustive > 0 ? count(pair.exhaustive) : pair.walks > 0 ? 'walks' : 'none';
+}
+
+function mixedTable(features: readonly string[], mixed: readonly FeaturePair[]): readonly string[] {
+  const settings = [...new Set(mixed.map(({ features: [setting] }) => setting))];
+  if (settings.length === 0) return [];
+  const rows = features.map((feature) => [feature, ...settings.map((setting) => pairCell(mixed, feature, setting))]);
+  return [
+    'Each server chooses the following settings for itself. A model counts if it has the feature, and its servers can differ in the setting.',
+    table(['feature', ...settings.map(code)], rows),
+  ];
+}
+
+function pairsSection({ title, features, pairs, mixed, apart }: Coverage): string {
   const columns = features.slice(0, -1);
   const reasons = [...new Set(Object.values(apart))].map((reason) => [
     Object.keys(apart)
@@ -123,8 +134,9 @@ function pairsSection({ title, features, pairs, apart }: Coverage): string {
     'Each cell counts the exhaustive default models that turn both features on. "walks" means that only default random walks do.',
     table(
       ['feature', ...columns.map((_, i) => count(i + 1))],
-      features.map((a, i) => [`${i + 1}. ${a}`, ...columns.map((b) => cell(a, b))]),
+      features.map((a, i) => [`${i + 1}. ${a}`, ...columns.map((b) => pairCell(pairs, a, b))]),
     ),
+    ...mixedTable(features, mixed),
     ...(reasons.length === 0 ? [] : [table(['pairs without an exhaustive model', 'reason'], reasons)]),
   ].join('\n\n');
 }

@@ -3,18 +3,19 @@ import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { modelPages } from '../../scripts/model-pages.ts';
-import { coverageOf } from '../../scripts/models/features/coverage.ts';
+import { coverageOf, gapsOf } from '../../scripts/models/features/coverage.ts';
 import { allCoverage } from '../../scripts/models/features/index.ts';
 import { raftFeatures } from '../../scripts/models/features/raft.ts';
 import { defaultModelsTable, modelsPage } from '../../scripts/models/page.ts';
 
 const all = await allCoverage();
 
-describe.each(all.map((coverage) => [coverage.title, coverage] as const))('%s', (_, { pairs, apart, unexercised }) => {
-  it('every pair of protocol features is checked together in an exhaustive model, or has a stated reason why not', () => {
-    const gaps = pairs.filter(({ exhaustive }) => exhaustive === 0).map(({ features }) => features.join(', '));
+describe.each(all.map((coverage) => [coverage.title, coverage] as const))('%s', (_, coverage) => {
+  const { apart, unexercised } = coverage;
+
+  it('an exhaustive model combines each feature with every other, and with each setting that servers may mix, or a reason says why not', () => {
     // Also fails if a pair has both a model and a reason.
-    expect(gaps.toSorted()).toEqual(Object.keys(apart).toSorted());
+    expect(gapsOf(coverage).toSorted()).toEqual(Object.keys(apart).toSorted());
   });
 
   it('every protocol setting, including those that real servers use, is exercised by some TLA+ model', () => {
@@ -32,6 +33,17 @@ it('a Raft setting such as preVote is reported as untested if no TLA+ model turn
   expect(unexercised).toContainEqual(
     expect.stringMatching(/^the default server: no model has these settings; raft\/step\/\w+ differs in /),
   );
+});
+
+it('leases during a change of members are a gap if all servers of those models have the same settings', async () => {
+  const sources = raftFeatures.sources.slice(0, 1).map((source) => ({
+    ...source,
+    binding: { ...source.binding, models: source.binding.models.filter(({ name }) => name === 'together' || name === 'handover') },
+  }));
+  const gaps = gapsOf(await coverageOf({ ...raftFeatures, sources }));
+  expect(gaps).toEqual(expect.arrayContaining(['leaseReads, joint consensus', 'election, membership', 'clockDrift, transfer']));
+  for (const pair of ['joint consensus, leases', 'leaseReads, transfer']) expect(gaps).not.toContain(pair);
+  expect(gapsOf(await coverageOf({ ...raftFeatures, sources, mixes: {} }))).toContain('leaseReads, transfer');
 });
 
 it.each([...modelPages(all)].map(([path, text]) => [relative('.', path), text]))(

@@ -5,6 +5,7 @@ import { type AnyBinding, isDefault, titleOf } from '../../../conformance/runner
 import { type Plain, toPlain } from '../../../conformance/runner/compare/tla.ts';
 import { packageRoot } from '../../../conformance/runner/project/folder.ts';
 import { loadSpec } from '../../../conformance/runner/project/spec-files.ts';
+import { ownSettingsOf, type ServerSetting } from './own-settings.ts';
 
 /** A binding, and the function with which it builds the code's settings `C`. */
 interface Source<C> {
@@ -25,7 +26,12 @@ export interface Features<C extends S, S = C> {
   readonly title: string;
   readonly sources: readonly Source<C>[];
   readonly features: Readonly<Record<string, (c: C) => boolean>>;
-  /** Why a pair of features, written `first, second`, is on in no exhaustive model. */
+  /**
+   * For each setting that own-settings.ts lists for the protocol: whether the servers of a model differ in it. A setting that only enables an
+   * optional action is mixed wherever that action is on, because the search includes the runs in which some servers never take it.
+   */
+  readonly mixes?: Readonly<Partial<Record<ServerSetting, (c: C) => boolean>>>;
+  /** Why a pair, written `first, second` or `setting, feature`, is in no exhaustive model. */
   readonly apart: Readonly<Record<string, string>>;
   readonly settings?: Settings<S>;
 }
@@ -43,6 +49,8 @@ export interface Coverage {
   readonly folder: string;
   readonly features: readonly string[];
   readonly pairs: readonly FeaturePair[];
+  /** Each setting that a server chooses for itself, paired with each feature. Only models that mix the setting count. */
+  readonly mixed: readonly FeaturePair[];
   readonly apart: Readonly<Record<string, string>>;
   /** The settings that no default model turns on, and the combinations of servers that no model of running servers has. */
   readonly unexercised: readonly string[];
@@ -90,21 +98,38 @@ function unexercised<S>({ fields, servers }: Settings<S>, models: readonly Loade
   return [...unused.map((field) => `${field}: no model turns it on`), ...unmatched];
 }
 
-export async function coverageOf<C extends S, S>({ title, sources, features, apart, settings }: Features<C, S>): Promise<Coverage> {
+type Named<C> = readonly [name: string, isIn: (c: C) => boolean];
+
+function pairOf<C>(models: readonly Loaded<C>[], [a, hasA]: Named<C>, [b, hasB]: Named<C>): FeaturePair {
+  const both = models.filter(({ config }) => hasA(config) && hasB(config));
+  const walks = both.filter(({ isWalked }) => isWalked).length;
+  return { features: [a, b], exhaustive: both.length - walks, walks };
+}
+
+/** The pairs that no exhaustive model has, as `apart` writes them. */
+export function gapsOf({ pairs, mixed }: Coverage): readonly string[] {
+  return [...pairs, ...mixed].filter(({ exhaustive }) => exhaustive === 0).map(({ features }) => features.join(', '));
+}
+
+export async function coverageOf<C extends S, S>({
+  title,
+  sources,
+  features,
+  mixes = {},
+  apart,
+  settings,
+}: Features<C, S>): Promise<Coverage> {
   const models = await Promise.all(sources.flatMap(load));
   const entries = Object.entries(features);
-  const pairs = entries.flatMap(([a, hasA], i) =>
-    entries.slice(i + 1).map(([b, hasB]): FeaturePair => {
-      const both = models.filter(({ config }) => hasA(config) && hasB(config));
-      const walks = both.filter(({ isWalked }) => isWalked).length;
-      return { features: [a, b], exhaustive: both.length - walks, walks };
-    }),
-  );
+  const folder = dirname(sources[0]?.binding.spec ?? '').replace('spec/', '');
+  const tests = new Map(Object.entries(mixes));
+  const own = ownSettingsOf(folder).map((setting): Named<C> => [setting, tests.get(setting) ?? (() => false)]);
   return {
     title,
-    folder: dirname(sources[0]?.binding.spec ?? '').replace('spec/', ''),
+    folder,
     features: Object.keys(features),
-    pairs,
+    pairs: entries.flatMap((a, i) => entries.slice(i + 1).map((b) => pairOf(models, a, b))),
+    mixed: own.flatMap((setting) => entries.map((feature) => pairOf(models, setting, feature))),
     apart,
     unexercised: settings === undefined ? [] : unexercised<S>(settings, models),
   };

@@ -44,6 +44,10 @@ export const multiPaxosFeatures: Features<MultiPaxosModelConfig, MultiPaxosConfi
     chunks: ({ chunkSize }) => chunkSize !== undefined,
     'retained slots': ({ maxRetained }) => maxRetained !== undefined,
   },
+  mixes: {
+    followerReads: ({ followerReads, reads }) => followerReads === true && reads.length > 0,
+    snapshotSize: ({ bounds: { compacting = [] } }) => compacting.length > 0,
+  },
   apart: {},
   settings: {
     fields: {

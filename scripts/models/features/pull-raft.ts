@@ -21,6 +21,14 @@ function rollsBack({ voters, bounds: { electable, syncFrom } }: PullRaftModelCon
   return voters.length > 2 && Object.entries(syncFrom).some(pullsFromNext);
 }
 
+/** True if one member can pull from a primary while another member pulls from that member. */
+function mixesSources({ bounds: { electable, syncFrom } }: PullRaftModelConfig): boolean {
+  const primaries = electable.flat();
+  return Object.entries(syncFrom).some(([i, sources]) =>
+    sources.some((j) => j !== i && syncFrom[j]?.some((k) => k !== i && k !== j && primaries.includes(k))),
+  );
+}
+
 const THREE = ['a', 'b', 'c'];
 
 // The bindings of reconfig.ts and arbiters.ts are absent, because servers do not run that code and it has none of these settings.
@@ -55,6 +63,10 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
     snapshots: ({ bounds }) => (bounds.compacting?.length ?? 0) > 0,
     'retained entries': ({ maxRetained = 0 }) => maxRetained > 0,
     membership: ({ bounds }) => (bounds.maxVersion ?? 1) > 1,
+  },
+  mixes: {
+    syncFrom: mixesSources,
+    snapshotSize: ({ bounds: { compacting = [] } }) => compacting.length > 0,
   },
   apart: {},
   settings: {

@@ -4,13 +4,20 @@ import { raftExtendedBinding, raftExtendedConfig } from '../../../conformance/bi
 import { raftExtendedStepBinding } from '../../../conformance/bindings/raft/extended-step.ts';
 import { raftLeaseBinding, raftLeaseConfig } from '../../../conformance/bindings/raft/leases.ts';
 import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
-import type { RaftConfig, RaftModelConfig } from '../../../src/raft/index.ts';
+import type { LeaseTimes, RaftConfig, RaftModelConfig } from '../../../src/raft/index.ts';
+import { leaseTimesOf } from '../../../src/raft/leases.ts';
 import { raft } from '../../../src/replica/protocols/raft.ts';
 import type { Features } from './coverage.ts';
+import { differ } from './own-settings.ts';
 
 const CLOCKS = 'Clocks multiply the states, so only random walks combine these features.';
 
 const THREE = ['a', 'b', 'c'];
+
+/** The times of the servers that run with leases. */
+function timesIn(c: RaftModelConfig): readonly LeaseTimes[] {
+  return c.servers.flatMap((i) => leaseTimesOf(c, i) ?? []);
+}
 
 export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
   title: 'Raft',
@@ -42,9 +49,22 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
     chunks: ({ chunkSize = 0 }) => chunkSize > 0,
     'retained entries': ({ maxRetained = 0 }) => maxRetained > 0,
   },
+  mixes: {
+    leaseReads: (c) => differ(c.servers.map((i) => leaseTimesOf(c, i) === undefined)),
+    election: (c) => differ(timesIn(c).map(({ electionTimeout }) => electionTimeout)),
+    clockDrift: (c) => differ(timesIn(c).map(({ electionTimeout, leaseTime }) => leaseTime / electionTimeout)),
+    followerReads: ({ followerReads, reads }) => followerReads === true && reads.length > 0,
+    snapshotSize: ({ bounds }) => bounds.compacting.length > 0,
+  },
   apart: {
     'two commands, leases': CLOCKS,
     'leases, third term': CLOCKS,
+    'leaseReads, two commands': CLOCKS,
+    'leaseReads, third term': CLOCKS,
+    'election, two commands': CLOCKS,
+    'election, third term': CLOCKS,
+    'clockDrift, two commands': CLOCKS,
+    'clockDrift, third term': CLOCKS,
   },
   settings: {
     fields: {
