@@ -68,7 +68,7 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
     syncFrom: mixesSources,
     snapshotSize: ({ bounds: { compacting = [] } }) => compacting.length > 0,
   },
-  apart: {},
+  apart: { 'syncFrom, five members': 'Three members are enough for a chain, so only random walks chain five.' },
   settings: {
     fields: {
       servers: true,
