@@ -99,6 +99,8 @@ function explained(error: unknown, url: URL): unknown {
   if (error instanceof BackupError) return usageError(`${url.host} did not send a backup: ${error.message}`);
   if (!(error instanceof Error) || !('code' in error)) return error;
   const code = String(error.code);
+  // The error of an open file has no path.
+  if (/^E(NOSPC|DQUOT|FBIG|IO|ROFS|STALE)$/.test(code)) return usageError(`the disk with the backup has failed: ${error.message}`);
   if (code.startsWith('HPE_')) return usageError(`${url.host} does not speak HTTP: is this its port for Redis clients?`);
   if (code === 'ECONNRESET') return usageError(`${url.host} closed the connection too early`);
   return 'path' in error ? usageError(`${error.path}: ${reason(error)}`) : usageError(`${url.host} does not answer: ${error.message}`);

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { finished } from 'node:stream/promises';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
 import type { Loader } from '../server/application.ts';
@@ -54,7 +55,7 @@ export async function readSnapshotFile<V>(path: string, loader: Loader<V>): Prom
       hash.update(`${line}\n`);
     }
   } finally {
-    input.destroy();
+    await finished(input.destroy()).catch(() => {});
   }
   const value = isWhole ? loader.finish() : undefined;
   if (cluster === undefined || value === undefined) throw damaged;

@@ -49,7 +49,7 @@ export class Control {
   /** While it is set, new operations are refused as not executed. */
   isRefusing = false;
   private readonly p: Parts;
-  private readonly inquiries: Inquiries;
+  readonly inquiries: Inquiries;
   private writeBegan: number | undefined;
   private longestWrite = 0;
 

@@ -63,7 +63,7 @@ export class Inquiries {
   private readonly p: Parts;
   private readonly prefix: string;
   /** By client name, because a refusal carries no serial number. */
-  private readonly asked: Map<string, (heard: Heard) => void> = new Map();
+  private readonly asked: Map<string, (heard?: Heard) => void> = new Map();
   private count = 0;
 
   constructor(p: Parts) {
@@ -72,11 +72,16 @@ export class Inquiries {
   }
 
   /** @param probe a read that every release of the application can decode. Without it, ask only servers that send reports. */
-  ask(group: number, to: string, told: (heard: Heard) => void, probe: unknown = INQUIRY): Cancel {
+  ask(group: number, to: string, told: (heard?: Heard) => void, probe: unknown = INQUIRY): Cancel {
     const client = `${this.prefix}${++this.count}`;
     this.asked.set(client, told);
     this.p.send(to, { kind: 'request', group, request: readRequest(client, SERIAL, probe) });
     return () => void this.asked.delete(client);
+  }
+
+  /** Ends the open inquiries without an answer. */
+  abandon(): void {
+    for (const told of this.asked.values()) told();
   }
 
   /** Handles the envelope if it is an inquiry or its answer, and returns whether it was. */

@@ -1,4 +1,5 @@
 import { membersOf } from '../../replica/elections.ts';
+import { ApplyError } from './application.ts';
 import type { Control, Controlled } from './control.ts';
 import type { Emit, ServerEvent } from './events.ts';
 import type { Latencies } from './histogram.ts';
@@ -114,7 +115,8 @@ export class Monitor {
   /** Logs the error that has stopped the server. */
   failed(error: Error): void {
     this.close();
-    this.p.emit({ level: 'error', event: 'syscall' in error ? 'disk-failed' : 'failed', reason: error.message });
+    const isDisk = [error, error.cause].some((one) => one instanceof Error && 'syscall' in one);
+    this.p.emit({ level: 'error', event: isDisk && !(error instanceof ApplyError) ? 'disk-failed' : 'failed', reason: error.message });
   }
 
   /** Logs the changes that are still pending, and stops looking. */

@@ -347,6 +347,7 @@ export async function startEmbedded<V, O, R>(
         isConnected(name) ? undefined : (problems.recent(name) ?? 'the connection was closed, or cannot be opened'),
       emit,
     });
+    closing.add(() => server.control.inquiries.abandon());
     closing.add(() => monitor.close());
     let hasFailed = false;
     server.onFailure((error) => {

@@ -1,4 +1,5 @@
-import { closeSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
+import { fstatSync, openSync, readSync, writeSync } from 'node:fs';
+import { closeQuietly, closingOnError } from './disk/files.ts';
 
 /** A trace log on disk. */
 export interface TraceFile {
@@ -32,6 +33,6 @@ export function openTraceFile(path: string, onError: (error: unknown) => void): 
       onError(error);
     }
   };
-  if (isTorn(fd)) write('\n');
-  return { write, close: () => closeSync(fd) };
+  if (closingOnError(fd, () => isTorn(fd))) write('\n');
+  return { write, close: () => closeQuietly(fd) };
 }

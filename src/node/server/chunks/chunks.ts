@@ -6,8 +6,8 @@ import type { Chunk } from './manifest.ts';
 
 /** A chunk is missing from the disk, or has changed since it was written. */
 export class ChunkError extends Error {
-  constructor(name: string, how: string) {
-    super(`the snapshot is damaged: chunk-${name} ${how}`);
+  constructor(name: string, how: string, options?: ErrorOptions) {
+    super(`the snapshot is damaged: chunk-${name} ${how}`, options);
     this.name = 'ChunkError';
   }
 }
@@ -83,7 +83,7 @@ export class Chunks {
     this.store.read(name, (result) =>
       this.guard(() => {
         if (!this.reading.delete(read)) return;
-        if (result instanceof Error) throw new ChunkError(name, `cannot be read (${result.message})`);
+        if (result instanceof Error) throw new ChunkError(name, `cannot be read (${result.message})`, { cause: result });
         if (!name.endsWith(checksumOf(result)) && !this.matches(name, result))
           throw new ChunkError(name, 'has changed on the disk since it was written');
         done(result);

@@ -1,5 +1,5 @@
 import { closeSync, constants, fdatasync, fsync, fsyncSync, open, openSync, write, writeFile, writeSync } from 'node:fs';
-import { rename } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -12,6 +12,23 @@ const PORTION = 2 ** 20;
 
 export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
   return codes.some((code) => code === read.peek(error, 'code'));
+}
+
+/** Closes a file whose data is durable or may be lost. The descriptor is released even after an error, which must not keep other resources open. */
+export function closeQuietly(fd: number): void {
+  try {
+    closeSync(fd);
+  } catch {}
+}
+
+/** Prepares a file that was just opened, and closes it if that fails. */
+export function closingOnError<T>(fd: number, prepare: () => T): T {
+  try {
+    return prepare();
+  } catch (error) {
+    closeQuietly(fd);
+    throw error;
+  }
 }
 
 /** A new file survives a crash only if its folder was synced. */
@@ -53,8 +70,13 @@ type Portions = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 /** Creates a file atomically and durably, in a folder that this process has locked. */
 export async function makeFile(folder: string, name: string, portions: Portions, size = 0): Promise<void> {
   const temporary = join(folder, `${name}.new`);
-  await fillFile(temporary, 'w', portions, size);
-  await renameDurably(temporary, join(folder, name));
+  try {
+    await fillFile(temporary, 'w', portions, size);
+    await renameDurably(temporary, join(folder, name));
+  } catch (error) {
+    await rm(temporary).catch(() => {});
+    throw error;
+  }
 }
 
 /** Writes a file durably, padded with zeros up to `size`. The padding allocates the blocks, so later writes need no update of file system metadata. */

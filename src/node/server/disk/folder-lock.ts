@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { read } from '../../../core/index.ts';
 import { messageOf } from '../world/errors.ts';
-import { hasCode } from './files.ts';
+import { closeQuietly, hasCode } from './files.ts';
 import { StoreError } from './identity.ts';
 
 /**
@@ -129,7 +129,7 @@ class FolderLock {
     // A leftover does no harm, and the next holder may already own `lock`.
     await fs.promises.unlink(join(this.folder, LOCK, this.id)).catch(() => {});
     for (const name of [LOCK, `${LOCK}-${this.id}`]) await fs.promises.rmdir(join(this.folder, name)).catch(() => {});
-    for (const fd of this.files.splice(0)) fs.closeSync(fd);
+    for (const fd of this.files.splice(0)) closeQuietly(fd);
   }
 
   private async takeInside(folder: string): Promise<void> {

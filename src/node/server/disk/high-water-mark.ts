@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '../../../core/index.ts';
-import { makeFile, openDurably, writeDurably } from './files.ts';
+import { closeQuietly, makeFile, openDurably, writeDurably } from './files.ts';
 import { BLOCK, changesIn, encodeRecord, headOf, isGood, readAt, seedOf } from './records.ts';
 
 /**
@@ -78,7 +78,7 @@ export class MarkFile {
     if (fd === undefined) return;
     await this.writing;
     if (reached !== undefined) await this.write(fd, reached);
-    closeSync(fd);
+    closeQuietly(fd);
   }
 
   /** A failed write is harmless, because the previous mark remains valid. */

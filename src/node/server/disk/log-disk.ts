@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { assert } from '../../../core/index.ts';
 import type { Change, Disk, Key } from '../world/world.ts';
 import { Contents, makeBase } from './compaction.ts';
-import { makeFile, openDurably, syncFolder, Writer, writeAtOnce } from './files.ts';
+import { closeQuietly, closingOnError, makeFile, openDurably, syncFolder, Writer, writeAtOnce } from './files.ts';
 import { MARK, type Mark, MarkFile } from './high-water-mark.ts';
 import { StoreError } from './identity.ts';
 import { BLOCK, changesIn, compareKeys, encodeRecord, type FileContents, readAt, readRecords, roundUp, seedOf } from './records.ts';
@@ -160,7 +160,7 @@ export class LogDisk implements Disk {
       });
     await this.work;
     await this.mark.close(this.reached);
-    if (this.current !== undefined) closeSync(this.current.fd);
+    if (this.current !== undefined) closeQuietly(this.current.fd);
   }
 
   /** Appends a record, and moves on to the next file if the current one is full. */
@@ -183,9 +183,13 @@ export class LogDisk implements Disk {
   private turnOver(current: Current, changes: readonly Change[], done: (error?: Error) => void): void {
     this.writer.write(current.fd, encodeRecord(current.seed, current.count, 'end', []), current.end, (error) => {
       if (error !== undefined) return done(error);
-      closeSync(current.fd);
+      try {
+        this.current = this.open(current.number + 1, 1, BLOCK);
+      } catch (failure) {
+        return done(failure instanceof Error ? failure : new Error(String(failure)));
+      }
+      closeQuietly(current.fd);
       this.isNextReady = false;
-      this.current = this.open(current.number + 1, 1, BLOCK);
       this.workOn(current.number);
       this.append(this.current, changes, done);
     });
@@ -252,14 +256,16 @@ export class LogDisk implements Disk {
     const current = this.open(number, count, end);
     if (behind.length > 0)
       this.say(`log-${number}: dropped the last write, which was incomplete when the server stopped; nobody had been told of it`);
-    for (const at of behind) writeAtOnce(current.fd, Buffer.alloc(BLOCK), at);
-    writeAtOnce(current.fd, readAt(current.fd, last, end - last), last);
+    closingOnError(current.fd, () => {
+      for (const at of behind) writeAtOnce(current.fd, Buffer.alloc(BLOCK), at);
+      writeAtOnce(current.fd, readAt(current.fd, last, end - last), last);
+    });
     return current;
   }
 
   private open(number: number, count: number, end: number): Current {
     const fd = openDurably(this.path('log', number));
-    return { number, fd, seed: seedOf(this.store, `log-${number}`), size: fstatSync(fd).size, count, end };
+    return { number, fd, seed: seedOf(this.store, `log-${number}`), size: closingOnError(fd, () => fstatSync(fd).size), count, end };
   }
 
   /** Deletes the files that a base replaces, and unfinished files. It is asynchronous because deleting a large file is slow. */
