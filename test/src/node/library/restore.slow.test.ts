@@ -1,5 +1,5 @@
 /** New clusters from exported snapshots and from the folders of survivors. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -130,6 +130,34 @@ it('a folder whose apply() was not deterministic can be restored only with diges
   await expect(restore(old.data, options('new', 'a'))).rejects.toMatchObject({ name: 'DivergenceError' });
   await (await restore(old.data, { ...options('new', 'a'), digests: false })).stop();
   expect(await (await kept(replicate(options('new', 'a')))).read()).toEqual(['x', 'y']);
+});
+
+it('only restore() opens the folder of an aborted restore, and of two concurrent calls one succeeds', async () => {
+  const [file, fresh] = [join(scratch, 'snapshot'), options('new', 'a')];
+  const old = createTestCluster(list).member('a');
+  await old.submit('x');
+  await old.exportSnapshot(file);
+  const aborted = { ...fresh, cluster: 'misspelt', signal: AbortSignal.abort() };
+  await expect(restore(file, aborted)).rejects.toMatchObject({ name: 'AbortError' });
+  await expect(replicate(fresh)).rejects.toThrow('has not finished: call restore again');
+  writeFileSync(join(fresh.data, 'notes'), 'kept');
+  const outcomes = await Promise.allSettled([kept(restore(file, fresh)), kept(restore(file, fresh))]);
+  expect(outcomes.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+  await stopAll();
+  expect(await (await kept(replicate(fresh))).read()).toEqual(['x']);
+  expect(readFileSync(join(fresh.data, 'notes'), 'utf8')).toBe('kept');
+});
+
+it('overlapping exports of two members to one path all succeed, as does an export just before stop()', async () => {
+  const file = join(scratch, 'snapshot');
+  const [a, b] = await Promise.all([kept(replicate(options('old', 'a', 'ab'))), kept(replicate(options('old', 'b', 'ab')))]);
+  const items = Array.from({ length: 30 }, (_, n) => `${n}`);
+  await Promise.all(items.map((item, n) => a.submit(item).then(() => (n % 2 === 0 ? a : b).exportSnapshot(file))));
+  await stopAll();
+  const restored = await kept(restore(file, options('new', 'a')));
+  expect(await restored.read()).toEqual(items);
+  await Promise.all([restored.exportSnapshot(file), restored.stop()]);
+  expect(readdirSync(scratch)).toEqual(['new', 'old', 'snapshot']);
 });
 
 it('the snapshot of a cluster without commands contains its initial state', async () => {

@@ -1,0 +1,53 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { replaceBackup } from '../../../../../src/node/server/disk/backup-file.ts';
+
+let [folder, path] = ['', ''];
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'lockstep-backup-'));
+  path = join(folder, 'backup');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const writing = (text: string) => (draft: string) => writeFile(draft, text, { flag: 'r+' });
+const killed = () => new Promise(() => {});
+
+it.each(['before', 'after'])('a backup that is overtaken %s its write reads the state again', async (moment) => {
+  let state = 'old';
+  const overtake = async (): Promise<void> => {
+    if (state === 'new') return;
+    state = 'new';
+    await replaceBackup(path, writing(state));
+  };
+  await replaceBackup(path, async (draft) => {
+    const write = writing(state);
+    if (moment === 'before') await overtake();
+    await write(draft);
+    await overtake();
+  });
+  expect(readFileSync(path, 'utf8')).toBe('new');
+  expect(readdirSync(folder)).toEqual(['backup']);
+});
+
+it('a backup that is always overtaken gives up', async () => {
+  await expect(replaceBackup(path, async (draft) => rmSync(draft))).rejects.toThrow('overtaken this one 100 times');
+});
+
+it('a backup leaves the draft of another path alone, which may have the longest name', async () => {
+  void replaceBackup(join(folder, 'x'.repeat(255)), killed);
+  await replaceBackup(path, writing('whole'));
+  expect(readdirSync(folder)).toHaveLength(2);
+});
+
+it.each([
+  ['ENOSPC', 0],
+  ['ETIMEDOUT', 1],
+])('a backup that fails with %s leaves %i earlier drafts', async (code, count) => {
+  void replaceBackup(path, killed);
+  await expect(replaceBackup(path, () => Promise.reject(Object.assign(new Error(code), { code })))).rejects.toThrow(code);
+  expect(readdirSync(folder)).toHaveLength(count);
+});
