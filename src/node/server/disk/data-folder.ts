@@ -166,6 +166,7 @@ function recognize(folder: string, { name, asked, defaults, isComplete }: Owner)
   }
   if (found.name !== name) throw new StoreError(`${folder} belongs to ${found.name}, not to ${name}`);
   if (existsSync(join(folder, SECOND_CLUSTER))) throw new StoreError(`${folder}: ${readFileSync(join(folder, SECOND_CLUSTER), 'utf8')}`);
+  rmSync(join(folder, `${FILE}.new`), { force: true });
   if (isComplete === true && !found.joined) {
     const corrected = { ...found, agreed: { ...defaults, ...asked } };
     writeIdentity(folder, corrected);
