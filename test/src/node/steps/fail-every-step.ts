@@ -17,7 +17,7 @@ export interface Operation<C> {
   /** The processes whose calls fail. */
   readonly targets: readonly string[];
   prepare?(cluster: C): Promise<void>;
-  /** Runs with a fault, and then again without one. */
+  /** Runs with a fault, and again without one if it has failed. */
   run(cluster: C): Promise<void>;
   /** Checks what the rules of `Cluster` cannot know, after each run. */
   check?(cluster: C, hasSucceeded: boolean): Promise<void>;
@@ -55,9 +55,14 @@ async function runAndRetry<C extends Cluster<Service>>(cluster: C, operation: Op
   await system.finish('a stop', cluster.untilStopped());
   system.targets = [];
   await system.finish('the first check', check(cluster, hasSucceeded));
+  // The run without a fault covers a kill after the last call.
+  if (system.fault === undefined) for (const name of cluster.up) cluster.kill(name);
   await system.finish('the restart', cluster.checkRestart());
-  await system.finish('the retry', run(cluster));
-  await system.finish('the second check', check(cluster, true));
+  // A retry would repair the damage behind a false success.
+  if (!hasSucceeded) {
+    await system.finish('the retry', run(cluster));
+    await system.finish('the second check', check(cluster, true));
+  }
   await system.finish('a write or a read', cluster.checkService());
   await system.finish(
     'a call',

@@ -33,6 +33,14 @@ it.each(['before', 'after'])('a backup that is overtaken %s its write reads the 
   expect(readdirSync(folder)).toEqual(['backup']);
 });
 
+it('a backup does not publish the half-written draft of a later one', async () => {
+  await replaceBackup(path, async (draft) => {
+    await writing('whole')(draft);
+    await new Promise((written) => replaceBackup(path, (later) => writing('half')(later).then(written).then(killed)));
+  });
+  expect(readFileSync(path, 'utf8')).toBe('whole');
+});
+
 it('a backup that is always overtaken gives up', async () => {
   await expect(replaceBackup(path, async (draft) => rmSync(draft))).rejects.toThrow('overtaken this one 100 times');
 });
