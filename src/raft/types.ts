@@ -470,3 +470,6 @@ export type RaftAction =
   | ({ readonly i: string } & Exclude<RaftInput, Delivery | TimedInput | ExtendedInput>)
   | ({ readonly i: string; readonly j: string } & Delivery)
   | { readonly type: 'Restart'; readonly i: string };
+
+/** The inputs of a replica, which also takes the action of RaftRejoin.tla (src/replica/protocols/raft.ts). */
+export type ReplicaInput = RaftInput | { readonly type: 'ForgetProgress'; readonly m: AppendEntriesResponse };

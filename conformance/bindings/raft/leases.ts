@@ -54,10 +54,10 @@ const TIMED = [
 
 const VOTER_CHANGES: readonly RaftLeaseAction['type'][] = ['AddServer', 'RemoveServer', 'ChangeVoters', 'LeaveJoint'];
 
-type Name = `Timed${(typeof TIMED)[number]}` | 'TimedReconfigure' | 'LeaseRead' | 'Untimed';
+type Name = `Timed${(typeof TIMED)[number]}` | 'LeaseRead' | 'Untimed';
 
 /** The name of an action in RaftLease.tla. */
-function nameOf({ type }: RaftLeaseAction): Name {
+function nameOf({ type }: RaftLeaseAction): Step['type'] {
   if (type === 'LeaseRead') return type;
   if (VOTER_CHANGES.includes(type)) return 'TimedReconfigure';
   const timed = TIMED.find((name) => name === type);
@@ -65,10 +65,9 @@ function nameOf({ type }: RaftLeaseAction): Name {
 }
 
 /** A step of one server. */
-interface Step {
-  readonly type: Name;
-  readonly action: RaftLeaseAction;
-}
+type Step =
+  | { readonly type: Name; readonly action: RaftLeaseAction }
+  | { readonly type: 'TimedReconfigure'; readonly action: RaftLeaseAction };
 
 type Action = Step | Elapse;
 type Table = Refinement<ObservedRaft, Action, Variable>;

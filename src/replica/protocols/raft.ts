@@ -19,7 +19,6 @@ import {
   type RaftConfig,
   type RaftDurable,
   type RaftEvent,
-  type RaftInput,
   type RaftMessage,
   type RaftOutcome,
   type RaftState,
@@ -27,13 +26,11 @@ import {
 } from '../../raft/index.ts';
 import { matchIndexOf, nextIndexOf } from '../../raft/log.ts';
 import { sharedDurable } from '../../raft/protocol.ts';
+import type { ReplicaInput } from '../../raft/types.ts';
 import type { NewVoters, Recoverable, ReplicaEvent, Role, Runnable } from '../contract/runnable.ts';
 
 /** The largest number of entries in one message. Each entry is a batch of commands. */
 export const MAX_ENTRIES = 64;
-
-/** The actions of Raft.tla and its extensions, and the one of RaftRejoin.tla. */
-export type ReplicaInput = RaftInput | { readonly type: 'ForgetProgress'; readonly m: AppendEntriesResponse };
 
 function roleOf(self: string, s: RaftState): Role {
   if (s.state === 'Leader') return 'leader';

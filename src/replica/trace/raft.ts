@@ -15,8 +15,8 @@ import {
   sender,
 } from '../../raft/index.ts';
 import { mayCommit } from '../../raft/step.ts';
+import type { ReplicaInput } from '../../raft/types.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
-import type { ReplicaInput } from '../protocols/raft.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
 
 function shortEntry(e: Entry): Entry {
