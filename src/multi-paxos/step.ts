@@ -1,6 +1,6 @@
 import { match } from 'ts-pattern';
 import { andThen, type Course as CourseOf, compare, inTurn, none, type Taken as TakenBy, take as takeAction, when } from '../core/index.ts';
-import { Electorates, IsQuorum, Newest, Owner } from './log.ts';
+import { Electorates, IsPrepareQuorum, IsQuorum, Newest, Owner } from './log.ts';
 import { type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
@@ -94,7 +94,9 @@ function handle(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: Mult
   if (!isBetweenReplicas(c, m)) return nothing;
   if (m.type === 'Snapshot' || m.type === 'SnapshotChunk') {
     // A candidate that installs a snapshot retries at once, because its request was refused only for slots that the snapshot covers.
-    const retry = startBallotIf(c, i, (s) => before.phase === 'prepare' && s.phase === 'idle');
+    // If it would now win alone, it waits for its timeout, which a server with an old folder ignores.
+    const winsAlone = (s: MultiPaxosState): boolean => IsPrepareQuorum(c, [i], Newest(c, s).voters);
+    const retry = startBallotIf(c, i, (s) => before.phase === 'prepare' && s.phase === 'idle' && !winsAlone(s));
     return andThen(take(c, i, delivery(m)), retry);
   }
   const handled = takeAndAdvance(c, i, delivery(m));

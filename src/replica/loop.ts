@@ -359,7 +359,7 @@ export class Loop<T> {
     const polled = decodePoll(event.m);
     if (polled !== undefined) return this.deliverPoll(event.from, polled);
     if (this.poll.isOpen) this.poll.heard(event.from, replica.terms(event.m));
-    const { term, commit } = this.current;
+    const { term, commit, voters } = this.current;
     const isFree = limits.takesPart && limits.candidates === 'all' && limits.floor < term;
     if (!isFree && !admits(limits, replica.view().term, event.from, replica.terms(event.m))) {
       if (limits.expected !== undefined && replica.terms(event.m).election !== undefined) this.early.set(event.from, event);
@@ -368,6 +368,8 @@ export class Loop<T> {
     if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
+    // The permission to campaign was given for the previous voters, so it must be renewed.
+    if (limits.candidates !== 'all' && replica.view().voters.join() !== voters.join()) this.limits = { ...limits, mayCampaign: false };
     const isSame = replica.value(commit) === value;
     if (isSame && value !== undefined) return;
     const { first, last } = replica.view();

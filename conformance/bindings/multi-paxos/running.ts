@@ -16,6 +16,7 @@ import type {
   Taken,
 } from '../../../src/multi-paxos/index.ts';
 import { actions, Base, Electorates, IsSettled, LastSlot, Newest, Owner, VoteOf } from '../../../src/multi-paxos/index.ts';
+import { IsPrepareQuorum } from '../../../src/multi-paxos/log.ts';
 import type { Refinement } from '../../runner/index.ts';
 import { perEvent } from '../system/remember.ts';
 import type { Module } from './binding.ts';
@@ -110,10 +111,10 @@ function isReasonToRun(c: MultiPaxosModelConfig, a: Action, s: MultiPaxosState, 
     case '1a':
       if (s.phase === 'lead') return mustPromise(c, s, m) && !statusOf(c, s, Owner(c, m.bal) ?? '').isVoter;
       return s.phase === 'idle' && m.bal < s.maxBal && !isVoter && !isIgnored(c, s, m);
-    // This candidate has installed a snapshot, and asks again for the slots after it.
+    // This candidate has installed a snapshot, and asks again for the slots after it, unless it would win alone.
     case 'Snapshot':
     case 'SnapshotChunk':
-      return s.phase === 'prepare' && after.commit > s.commit;
+      return s.phase === 'prepare' && after.commit > s.commit && !IsPrepareQuorum(c, [a.i], Newest(c, after).voters);
     default:
       return false;
   }

@@ -89,7 +89,7 @@ describe.each(['raft', 'pull-raft'] as const)('with %s', (protocol) => {
     scene.change({ type: 'AddLearner', j: holder }, 2 * ELECTION);
     cluster.cut.add(behind);
     const asked = ask(cluster, leader, { key: 'a', n: 1 });
-    cluster.run(20);
+    cluster.run(ELECTION / 4);
     cluster.cut.add(holder);
     scene.change({ type: 'AddServer', j: holder });
     expect(asked.result).toBeUndefined();
@@ -157,4 +157,32 @@ it('with multi-paxos, a write survives if its holder has missed its own removal 
   cluster.delays.set(`${holder} ${behind}`, NEVER);
   cluster.run(ELECTION / 3);
   scene.expectTotal(3);
+});
+
+it('with multi-paxos, a restored server does not lead alone after it receives a snapshot in which it is the only voter', () => {
+  const scene = new Scene('multi-paxos');
+  const { cluster, leader, holder, behind } = scene;
+  scene.change({ type: 'RemoveServer', j: behind }, ELECTION);
+  cluster.crash(behind);
+  scene.write();
+  const restore = scene.copy();
+  scene.change({ type: 'RemoveServer', j: holder }, ELECTION);
+  scene.change({ type: 'AddLearner', j: holder }, 2 * ELECTION);
+  // This write is large enough for a snapshot, which lists only one voter.
+  ask(cluster, leader, { key: 'b'.repeat(9000), n: 1 });
+  cluster.run(3 * ELECTION);
+  scene.change({ type: 'AddServer', j: holder }, ELECTION);
+  scene.write();
+  restore();
+  // The restored server learns the new term, but its vote is lost. The pause then lets it run for election first.
+  const termOf = (name: string): number | undefined => cluster.servers.get(name)?.status().groups[0]?.term;
+  for (let n = 0; n < 10 * ELECTION && termOf(leader) !== termOf(holder); n++) cluster.run(1);
+  cluster.cut.add(holder);
+  cluster.run(ELECTION / 2);
+  cluster.cut.clear();
+  cluster.stall(holder, 2 * ELECTION);
+  const asked = ask(cluster, leader, { key: 'a', n: 1 });
+  cluster.run(10 * ELECTION);
+  expect(asked.result).toEqual({ type: 'done', response: 3 });
+  expect(cluster.failed).toEqual([]);
 });

@@ -70,3 +70,19 @@ it('while MultiPaxos shrinks five voters to two, a restored server promises a ba
   expect(expected([...'bcd'])).not.toContainEqual(request);
   expect(expected(undefined), 'a candidate of an earlier release').not.toContainEqual(request);
 });
+
+it('a recovering server that becomes the only voter through a snapshot ignores a timeout until its limits are renewed', () => {
+  const servers = ['a', 'b'];
+  const config = () => multiPaxos.config(servers, (machine) => machine, servers);
+  const parts = { self: 'a', group: 0, servers, acceptsUnlisted: false, records: [], tracer: undefined };
+  let now = 0;
+  const clock = { now: () => now, random: () => 0 };
+  const loop = new Loop(openReplica({ ...parts, runnable: multiPaxos, config }), { self: 'a', heartbeat: 10, election: 100 }, clock);
+  loop.limit({ ...NO_LIMITS, candidates: ['b'] });
+  const members = { voters: ['a'], learners: ['b'] };
+  loop.receive('b', { kind: 'protocol', m: { type: 'Snapshot', to: 'a', from: 'b', slot: 40, machine: [], members } });
+  now = 200;
+  loop.tick(false, now);
+  loop.takeEvents();
+  expect(loop.view).toMatchObject({ ...members, role: 'follower' });
+});
