@@ -5,7 +5,7 @@ import { alike, BOUNDS, type KnownMutants, SAVES_DISPATCH, SHORT_LOGS } from '..
 export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
   'pull-raft': {
     equivalent: [
-      ...alike(SAVES_DISPATCH, ['settle-no-operand-s54wb', 'settle-no-operand-3enss']),
+      ...alike(SAVES_DISPATCH, ['settle-no-operand-23ytw', 'mayCommit-no-operand-42xs6']),
       { id: 'Appended-one-added-26kex', reason: 'The splice starts at the end of the log, so no later entry could be kept.' },
       { id: 'isBetweenMembers-no-operand-up5uh', reason: 'The operand only narrows the type, because a ReadResponse has no receiver.' },
       ...alike('UpdateTerm is only tried for a message with that receiver and term, and messages stay in flight.', [
@@ -51,7 +51,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
         'holders-swap-arguments-t7kyz',
       ]),
       ...alike('The two stages commute. Only the order of the sent messages differs, and the network may reorder them anyway.', [
-        'settle-swap-stages-g6r9r',
+        'settle-swap-stages-hy80n',
         'receiveEntries-swap-stages-n7mmt',
         'installSnapshot-swap-stages-suyy1',
         'onHeartbeatTimeout-swap-stages-oiyuc',
@@ -85,7 +85,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'It matters if the caller passes the first voters after a change, as the server does to explain a refusal. The actions pass the current voters.',
       },
       {
-        id: 'settle-swap-stages-xbj23',
+        id: 'settle-swap-stages-3b3k7',
         reason:
           'It matters if one response both confirms a read and commits an entry. The read then gets the previous commit point, which is also linearizable.',
       },

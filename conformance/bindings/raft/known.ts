@@ -5,7 +5,13 @@ import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SAVES_DISPATC
 export const raftKnown: Readonly<Record<string, KnownMutants>> = {
   raft: {
     equivalent: [
-      ...alike(SAVES_DISPATCH, ['settle-no-operand-82ltb', 'settle-no-operand-8lvd6', 'step-no-operand-1go5a', 'step-no-operand-uzy1c']),
+      ...alike(SAVES_DISPATCH, [
+        'settle-no-operand-dt6te',
+        'mayCommit-no-operand-2lg8q',
+        'mayCommit-no-operand-8jub3',
+        'step-no-operand-1go5a',
+        'step-no-operand-uzy1c',
+      ]),
       {
         id: 'MayBeNeeded-one-more-gxzzr',
         reason:
