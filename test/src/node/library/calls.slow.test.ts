@@ -1,6 +1,7 @@
 /** The errors, limits and remedies that docs/library.md describes. */
 import { describe, expect, it } from 'vitest';
-import { createTestCluster, PROTOCOLS } from '../../../../src/node/library/index.ts';
+import { createTestCluster, PROTOCOLS, SortedMap } from '../../../../src/node/library/index.ts';
+import { serverOptions } from '../../../../src/node/library/replicate.ts';
 import { answerOf, answersOf, NAMES, restart, sum } from './changes.ts';
 
 const latest = { members: ['a'], initial: null as unknown, apply: (_: unknown, state: unknown) => ({ state }) };
@@ -132,4 +133,17 @@ it('a name has up to 200 characters, without spaces, commas or semicolons, and i
     .submit(1);
   for (const name of [`${longest}x`, 'a b', 'a,b', 'a;b', 'Nil', 'constructor'])
     expect(() => createTestCluster({ ...latest, members: [name] })).toThrow('cannot be the name');
+});
+
+it('a SortedMap can be deep inside the state, but not in a result', async () => {
+  const nested = () => ({ list: [new SortedMap([['outer', new SortedMap([['inner', 1]])]])] });
+  const cluster = createTestCluster({ ...latest, apply: (_: unknown, __: null) => ({ state: nested(), result: nested() }) });
+  await expect(cluster.member('a').submit(null)).rejects.toMatchObject({ name: 'InvalidValueError', path: 'result.list[0]' });
+  await cluster.member('a').snapshot();
+  restart(cluster, 'a');
+  expect(await cluster.settle()).toStrictEqual(nested());
+});
+
+it('the election timeout is 1,000 ms by default', () => {
+  expect(serverOptions({ name: 'a', members: { a: '127.0.0.1:7001' }, data: 'a' }).tuning?.election).toBe(1000);
 });
