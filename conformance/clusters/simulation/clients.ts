@@ -13,7 +13,7 @@ import { keyValueModel } from '../linearizability/key-value.ts';
 import { isEqual } from './checks/disk.ts';
 import { Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
-import { type Cluster, countRead, deposedIn, type Workload } from './cluster.ts';
+import { type Cluster, countRead, deposedIn, groupAt, leadersOf, type Workload } from './cluster.ts';
 import type { Node } from './servers.ts';
 
 /** Simulated clients of the key-value store. Each client runs one operation at a time, and all operations are recorded in one history. */
@@ -253,11 +253,13 @@ export class Clients implements Workload {
     }
   }
 
-  /** Gives up or retries. A retry prefers a server that knows a leader, because the others may have been removed without knowing it. */
+  /** Gives up or retries. A retry prefers a server that knows the newest leader, because the others may have been removed without knowing it. */
   private onNoAnswer(client: Client, asked: Asked): void {
     if (!client.ownsSession) return this.giveUp(client, asked, false);
     const { machines, random } = this;
-    const withLeader = machines.names.filter((name) => machines.process(name)?.server.status().groups[client.group]?.leader !== undefined);
+    const [newest] = leadersOf(machines, client.group);
+    const leaderAt = (name: string): string | undefined => groupAt(this.cluster, name, client.group)?.loop.status().leader;
+    const withLeader = machines.names.filter((name) => leaderAt(name) === newest?.name);
     client.server = withLeader[random.below(withLeader.length)] ?? this.anyServer();
     // Without a pause, a command that is refused during an upgrade would be repeated thousands of times.
     const turn = ++client.asked;

@@ -37,7 +37,8 @@ export class Deployment {
   /** @param version the version that all servers begin with */
   constructor(cluster: Cluster, mix: Mix, subject: Subject<unknown, unknown, unknown>, version: number, random: Random) {
     [this.cluster, this.mix, this.subject, this.random] = [cluster, mix, subject, random];
-    [this.target, this.enabled, this.allowed] = [version, version, version];
+    [this.enabled, this.allowed] = [version, version];
+    this.target = Math.min(subject.lastVersion, version + Number(mix.operations.includes('upgrade')));
   }
 
   of(name: string): Installed {

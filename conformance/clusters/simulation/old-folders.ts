@@ -8,9 +8,9 @@ import type { Node } from './servers.ts';
 
 /**
  * The fault `old-folder`. An operator copies the folders of running servers, and later puts copies back on some of the servers. No protocol survives
- * that in general, so the operator keeps to the assumptions of spec/raft/RaftRollback.tla:
+ * that in general, so the operator keeps to the assumptions of spec/recovery/README.md:
  *
- * - A voter with an intact folder has every committed entry (`Watch.survivesLossOf`).
+ * - Each committed entry remains with a voter whose folder is intact (`Watch.survivesLossOf`).
  * - For each copy, a voter with an intact folder remembers a write that the copy lacks.
  * - That voter answers in time. If other faults delay it, the operator restarts the server before its check times out.
  */

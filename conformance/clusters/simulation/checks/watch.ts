@@ -133,19 +133,23 @@ export class Watch {
   }
 
   /**
-   * Whether these servers may lose data, too. In every group, one voter with an intact folder must have all committed entries. Unless the intact voters
-   * are a majority, that voter must also know the highest term, or a lost term could be used again.
+   * Whether these servers may lose data, too. In every group, each committed entry must remain with an intact voter, old or new. Each set of voters
+   * needs an intact one that knows the highest term, unless its intact voters are a majority, or a lost term could be used again.
    */
   survivesLossOf(servers: readonly string[]): boolean {
     return this.groups.every(({ committed, seen, voters }) => {
-      const term = Math.max(...[...seen.values()].map(({ view }) => view.term));
+      const views = [...seen.values()].map(({ view }) => view);
+      const term = Math.max(...views.map((view) => view.term));
+      const intactIn = (names: readonly string[]): readonly Seen[] =>
+        names.flatMap((name) => (servers.includes(name) || this.old.has(name) ? [] : (seen.get(name) ?? [])));
+      const keepsTerm = (names: readonly string[]): boolean =>
+        intactIn(names).length * 2 > names.length || intactIn(names).some(({ view }) => view.term === term);
+      const keepsEntries = (intact: readonly Seen[]): boolean =>
+        committed.every(({ content }, n) => intact.some(({ stored }) => this.holds(stored, n + 1, content)));
       // The voters of an uncommitted configuration count too, because they may take over.
-      const sets = [...(voters[0]?.sets ?? []), ...[...seen.values()].flatMap(({ view }) => (view.term === term ? [view.voters] : []))];
-      return sets.every((names) => {
-        const intact = names.flatMap((name) => (servers.includes(name) || this.old.has(name) ? [] : (seen.get(name) ?? [])));
-        const hasAll = ({ stored }: Seen): boolean => committed.every(({ content }, n) => this.holds(stored, n + 1, content));
-        return intact.some((one) => hasAll(one) && (intact.length * 2 > names.length || one.view.term === term));
-      });
+      const open = views.filter((view) => view.term === term).map((view) => [view.voters, view.outgoing ?? view.voters]);
+      const current = voters.filter((_, n) => n === 0 || (voters[n - 1]?.from ?? 0) > committed.length + 1).flatMap(({ sets }) => sets);
+      return [current, ...open].every((sets) => sets.every(keepsTerm) && keepsEntries(intactIn(sets.flat())));
     });
   }
 
