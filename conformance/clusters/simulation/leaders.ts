@@ -1,15 +1,14 @@
 import type { Random } from '../../../src/replica/random.ts';
 import { anyOf, type Cluster, leadersOf } from './cluster.ts';
+import type { Mix } from './mix.ts';
 import { askLeaders, hasHandedOver } from './operators.ts';
 
 /** The faults `depose` and `re-elect`, which keep terms short. Their timing follows the elections, because faults at random times rarely hit a young term. */
 
-export type LeaderFault = 'depose' | 're-elect';
-
 interface Parts {
   readonly cluster: Cluster;
   readonly random: Random;
-  readonly kinds: readonly LeaderFault[];
+  readonly kinds: Mix['leaders']['kinds'];
   /** Whether followers pass entries on. */
   readonly hasChains: boolean;
   /** The election timeout, and the longest time that a leader is left alone, in milliseconds. */

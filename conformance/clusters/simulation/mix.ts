@@ -1,6 +1,5 @@
 import { type FaultKind, OPERATIONS, type Operation, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
-import type { LeaderFault } from './leaders.ts';
 import type { Own } from './servers.ts';
 import { SAMPLE_MACHINES, type UserMachine } from './user-machine.ts';
 
@@ -35,7 +34,7 @@ export interface Mix {
   readonly hasBlackout: boolean;
   readonly hasOldFolders: boolean;
   readonly messages: { readonly hold: number; readonly replay: number };
-  readonly leaders: { readonly kinds: readonly LeaderFault[]; readonly tenure: number };
+  readonly leaders: { readonly kinds: readonly ('depose' | 're-elect')[]; readonly tenure: number };
 }
 
 /** Many of the limits are small, so that runs reach them often. */
