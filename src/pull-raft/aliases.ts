@@ -10,7 +10,19 @@ export { isConfigMessage } from './messages.ts';
 export { pullRaftMembers as pullRaft, pullRaftMembersStep as pullRaftStep } from './next.ts';
 export { protocol } from './protocol.ts';
 export type { PullRaftEvent as Event, PullRaftStepAction as StepAction } from './step.ts';
-export * from './step.ts';
+export {
+  isChange,
+  nextMembers,
+  type PullRaftEvent,
+  type PullRaftStepAction,
+  plan,
+  type RunningMember,
+  runningProtocol,
+  step,
+  type Taken,
+  whyNotNow,
+  whyRefused,
+} from './step.ts';
 export type { PullRaftAction as Action, PullRaftInput as Input, PullRaftMessage as Message } from './types.ts';
 
 /** @deprecated Use `decode`, which accepts every message. */
