@@ -7,7 +7,7 @@ import { sha256 } from './checkout.ts';
 
 /** Variables that are read by tests, by Lockstep, or by the programs that they start. */
 export const VARIABLES =
-  /^(SEED|(ORACLE_)?RUNS|PLAYED_VERSION|SITE_BASE|PYTHON(PATH)?|(LOCKSTEP|APALACHE|JAVA)_\w+|NODE_(OPTIONS|ENV)|GOFLAGS|RUSTFLAGS|TZ|LANG|LC_ALL)$/;
+  /^(SEED|STEPS|(ORACLE_)?RUNS|PLAYED_VERSION|SITE_BASE|PYTHON(PATH)?|(LOCKSTEP|APALACHE|JAVA)_\w+|NODE_(OPTIONS|ENV)|GOFLAGS|RUSTFLAGS|TZ|LANG|LC_ALL)$/;
 
 export function describeTools(env: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
   const output = (program: string, ...args: readonly string[]): string => {
