@@ -286,6 +286,9 @@ export class Servers<C, S, M, I extends Tagged, D> {
     const last = (state: S): number => this.runnable.view(this.config, self, state).last;
     if (read.peek(received, 'primary') === false && last(after) > last(before)) this.p.findings.count('entries-from-follower');
     this.checkReads(replica, before, result);
+    // Messages are handled just after the lease has been counted down, so it is exact then.
+    const hasLease = received !== undefined && Number(read.peek(read.peek(after, 'lease'), 'left')) > 0;
+    if (hasLease) replica.rounds.checkLease(this.readerOf(replica, after), rules.electorate(after));
   }
 
   private checkReads(replica: Replica<S, M>, before: S, { state, send, taken }: Taken<S, M, I>): void {

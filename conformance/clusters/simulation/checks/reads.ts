@@ -63,13 +63,11 @@ export class ReadRounds {
 
   /** @param electorates a quorum of any of them is enough, because a step may change the voters */
   answer({ read, index, to }: ReadAt & { readonly to?: string }, reader: Reader, electorates: readonly Electorate[]): void {
-    const { self, term, now } = reader;
+    const { self, term } = reader;
     const begun = this.begun.get(`${self} ${read}`);
     this.begun.delete(`${self} ${read}`);
     if (begun === undefined) {
-      const mayVote = (j: string): boolean => j !== self && now >= (this.promises.get(`${self} ${j} ${term}`) ?? NEVER);
-      const isValid = !electorates.some((electorate) => isQuorum(electorate, mayVote));
-      this.findings.expect(isValid, 'LeaseIsValid', () => `${self} answers a read in term ${term} at once, but a quorum is free to vote`);
+      for (const electorate of electorates) this.checkLease(reader, electorate);
     } else if (begun.role !== 'leader') {
       this.findings.expect(this.indexed.delete(read), 'ReadIsConfirmed', () => `${self} answers a read without a read index from a leader`);
     } else {
@@ -81,6 +79,15 @@ export class ReadRounds {
     this.findings.expect(index >= committed, 'ReadIsFresh', () => `${self} reads at index ${index}, but ${committed} was committed before`);
     if (to === undefined) this.confirmed = Math.max(this.confirmed, time);
     else this.indexed.add(read);
+  }
+
+  checkLease({ self, term, now }: Reader, electorate: Electorate): void {
+    const mayVote = (j: string): boolean => j !== self && now >= (this.promises.get(`${self} ${j} ${term}`) ?? NEVER);
+    this.findings.expect(
+      !isQuorum(electorate, mayVote),
+      'LeaseIsValid',
+      () => `${self} has a lease in term ${term}, but a quorum is free to vote`,
+    );
   }
 
   /** The latest time since which the leader has completed round trips to a quorum. */
