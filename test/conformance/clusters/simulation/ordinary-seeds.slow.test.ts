@@ -4,6 +4,7 @@ import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { Sender } from '../../../../src/node/library/sender.ts';
 import { Directory } from '../../../../src/node/server/directory.ts';
 import { Machines } from '../../../../src/node/server/simulation/machines.ts';
+import { Versions } from '../../../../src/node/server/versions.ts';
 import { keyStore } from '../../../../src/node/store/kv/key-store.ts';
 import { Config } from '../../../../src/raft/log.ts';
 import { AnswerReads } from '../../../../src/raft/reads.ts';
@@ -40,6 +41,13 @@ function latestCodecEncodes() {
   });
 }
 
+function ownVersionCounts() {
+  const versions = Versions.prototype as unknown as { supportedBy(): number };
+  vi.spyOn(versions, 'supportedBy').mockImplementation(function (this: Versions<unknown, unknown>) {
+    return this.status().supported;
+  });
+}
+
 /** A restore reads its copy of the folder on a machine of its own. */
 function restoreDropsLog() {
   const { replaceFolder } = Machines.prototype;
@@ -60,6 +68,7 @@ it.each([
   ['a read waits for the commit but not for the application', /^ReadIsFresh/, readsWaitOnlyForCommit],
   ['a read shows an expiry that is missing from the log', /^ReadIsFresh/, () => vi.spyOn(keyStore, 'isEarly').mockReturnValue(false)],
   ['an upgraded member encodes commands with its latest codec', /^VersionsMatch/, latestCodecEncodes],
+  ['an upgraded leader migrates without the others', /^MigrationWaitsForAll/, ownVersionCounts],
   ['a restore ignores the log after the snapshot', /^RestoreKeepsLog/, restoreDropsLog],
   ['members keep dialling the first address of a member that has moved', /^Recovers/, firstAddressStays],
 ])('the simulator finds within 20 seeds that %s', async (_, property, plant) => {
