@@ -21,6 +21,8 @@ interface Installed {
 
 /** With `slow-apply`, a batch takes a whole slice of work (src/node/server/world/steps.ts), which lasts this many milliseconds. */
 const SLOW = { steps: 500, time: 10 } as const;
+/** The operator waits this long after the faults before helping a blocked recovery, and keeps the blocking server away for as long again. */
+const UNBLOCK_MS = 15_000;
 
 export class Deployment {
   private readonly cluster: Cluster;
@@ -117,9 +119,29 @@ export class Deployment {
     );
   }
 
+  /** Follows docs/operating.md if servers report that their recovery is blocked. */
+  private unblock(): void {
+    const { machines, say } = this.cluster;
+    const blockersOf = (name: string): readonly string[] =>
+      machines
+        .process(name)
+        ?.server.status()
+        .groups.flatMap(({ recovery }) => recovery?.blockedBy ?? []) ?? [];
+    const blocked = machines.names.filter((name) => blockersOf(name).length > 0);
+    const [gone] = blocked.flatMap(blockersOf);
+    if (gone === undefined) return;
+    say(`the operator recovers ${blocked.join(' ')} without ${gone}`);
+    machines.after(UNBLOCK_MS, machines.network.cut(machines.names.flatMap((name) => [[gone, name] as const, [name, gone] as const])));
+    for (const name of blocked) {
+      this.of(name).settings = { ...this.of(name).settings, recoverWithout: [gone] };
+      machines.crash(name);
+    }
+  }
+
   /** Completes the upgrade that has begun. */
   end(): void {
     this.isOver = true;
+    this.cluster.machines.after(UNBLOCK_MS, () => this.unblock());
     for (const name of this.cluster.machines.names) this.install(name, this.target);
   }
 

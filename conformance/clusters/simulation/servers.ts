@@ -37,7 +37,10 @@ export interface Node extends Process {
 }
 
 /** The settings that each server gets for itself. */
-export type Own = Pick<Settings, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout' | 'leaseReads'> & {
+export type Own = Pick<
+  Settings,
+  'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout' | 'leaseReads' | 'recoverWithout'
+> & {
   readonly gateway: Omit<Settings['gateway'], 'client'>;
 };
 

@@ -197,10 +197,14 @@ export class Monitor {
     const subject = `rollback ${group}`;
     // A recovery that began and ended between two looks gets both lines.
     if (recovery !== undefined || !this.states.has(subject)) {
-      const { state = 'catching-up', waitingFor = [] } = recovery ?? {};
+      const { state = 'catching-up', waitingFor = [], blockedBy } = recovery ?? {};
       const next = state === 'waiting' ? `waits for ${waitingFor.join(', ')}` : 'must catch up';
-      const reason = `the folder is an old copy, because it lacks writes that ${noticedBy} remembers; this server ${next}`;
-      this.enter(subject, { level: 'error', event: 'rollback', group, state, waitingFor, noticedBy, reason }, false, state);
+      const advice =
+        blockedBy === undefined
+          ? ''
+          : `. No voter has the change of voters that ${blockedBy} has: if no leader is elected, stop ${blockedBy} and recover without it`;
+      const reason = `the folder is an old copy, because it lacks writes that ${noticedBy} remembers; this server ${next}${advice}`;
+      this.enter(subject, { level: 'error', event: 'rollback', group, state, waitingFor, noticedBy, reason }, false, state + advice);
     }
     if (recovery === undefined)
       this.enter(subject, { level: 'info', event: 'rollback-recovered', group, reason: 'this server has caught up, and may vote again' });

@@ -150,9 +150,11 @@ export class Rollbacks {
   status(group: number): Pick<GroupStatus, 'recovery'> {
     const { noticedBy } = this.ledger.own;
     if (noticedBy === undefined) return this.check === undefined ? {} : { recovery: { state: 'checking', waitingFor: this.unheard() } };
-    const { waitingFor = [], hasCaughtUp = false } = this.recoveries[group] ?? {};
+    const { waitingFor = [], hasCaughtUp = false, blockedBy } = this.recoveries[group] ?? {};
     if (hasCaughtUp) return {};
-    return { recovery: { state: waitingFor.length > 0 ? 'waiting' : 'catching-up', waitingFor, noticedBy } };
+    return {
+      recovery: { state: waitingFor.length > 0 ? 'waiting' : 'catching-up', waitingFor, noticedBy, ...(blockedBy && { blockedBy }) },
+    };
   }
 
   private peer(name: string): Peer {

@@ -98,6 +98,8 @@ export interface GroupStatus extends View {
     readonly state: 'checking' | 'waiting' | 'catching-up';
     readonly waitingFor: readonly string[];
     readonly noticedBy?: string;
+    /** A server without a vote that knows of a change of voters which no voter knows of. That may prevent an election. */
+    readonly blockedBy?: string;
   };
 }
 

@@ -51,6 +51,8 @@ export interface Survey {
 export interface Recovery {
   /** The servers whose answers are missing. The server takes no part until there are none. */
   readonly waitingFor: readonly string[];
+  /** A server without a vote that has the newest list of voters, while no voter has it. Then this server can support no voter. */
+  readonly blockedBy: string | undefined;
   /** Whether the recovery goes on without a voter that is gone. */
   readonly isForced: boolean;
   readonly limits: Limits;
@@ -83,8 +85,11 @@ export function recoveryOf(unsorted: Survey): Recovery {
   const hasLeadersVoters = (leader: Standing): boolean => own.configId === undefined || hasConfigOf(own, leader);
   const isComplete = own.term >= floor && [own, ...answers].some((leader) => hasLeadersLog(leader) && hasLeadersVoters(leader));
   const takesPart = waitingFor.length === 0;
+  const informed = [{ ...own, server: self }, ...answers].filter((one) => knowsVoters(own, one, newest));
+  const isBlocked = takesPart && !informed.some((one) => electoratesOf(one).flat().includes(one.server));
   return {
     waitingFor,
+    blockedBy: isBlocked ? informed.find(({ server }) => server !== self)?.server : undefined,
     isForced: takesPart && silent.length > 0,
     limits: { takesPart, floor, ...electionLimits(survey, newest, heard) },
     hasCaughtUp: takesPart && isComplete,
@@ -95,10 +100,7 @@ export function recoveryOf(unsorted: Survey): Recovery {
 function electionLimits(survey: Survey, newest: Standing, voters: readonly Answer[]): Omit<Limits, 'takesPart' | 'floor'> {
   const { self, own, answers } = survey;
   const perSlot = own.promised !== undefined;
-  // A candidate counts votes by its own list of voters. If that list is out of date, a quorum of it may leave out the intact servers.
-  const isCurrent = (candidate: Standing): boolean =>
-    compare(candidate.voters, newest.voters) === 0 ||
-    (own.configId === undefined ? compare(candidate.rank, newest.rank) >= 0 : hasConfigOf(candidate, newest));
+  const isCurrent = (candidate: Standing): boolean => knowsVoters(own, candidate, newest);
   // RecoveryRules!Bypassed. During a change, a vote that one set needs could replace the vote of an intact server in the other set.
   const bypassed = (candidate: Standing): readonly Answer[] => {
     const required = setsInNeed(survey, candidate).flat();
@@ -125,6 +127,12 @@ function electionLimits(survey: Survey, newest: Standing, voters: readonly Answe
     mayWin,
     mayCampaign: mayWin || mustRevealTerm,
   };
+}
+
+/** RecoveryRules!KnowsVoters. A candidate counts votes by its own list of voters. A quorum of an outdated list may leave out the intact servers. */
+function knowsVoters(own: Standing, candidate: Standing, newest: Standing): boolean {
+  if (compare(candidate.voters, newest.voters) === 0) return true;
+  return own.configId === undefined ? compare(candidate.rank, newest.rank) >= 0 : hasConfigOf(candidate, newest);
 }
 
 function votesToWin({ acceptQuorum }: Survey, { length }: readonly string[]): number {

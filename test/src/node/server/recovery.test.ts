@@ -86,3 +86,11 @@ it('a recovering server that becomes the only voter through a snapshot ignores a
   loop.takeEvents();
   expect(loop.view).toMatchObject({ ...members, role: 'follower' });
 });
+
+it('a recovering server names the learner that blocks elections by being alone in knowing of its promotion', () => {
+  const [old, joint] = [[[...'ab']], [[...'abc'], [...'ab']]];
+  const promoting = (server: string): Answer => ({ ...standing(server, 1, 9, joint), electorates: old });
+  const survey = { self: 'a', own: standing('a', 1, 4, old, true), commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined };
+  expect(recoveryOf({ ...survey, answers: [standing('b', 1, 8, old), promoting('c')] })).toMatchObject({ blockedBy: 'c' });
+  expect(recoveryOf({ ...survey, answers: [promoting('b'), promoting('c')] })).toMatchObject({ blockedBy: undefined });
+});
