@@ -31,7 +31,7 @@ describe.each(PROTOCOLS)('logs of %s', (protocol) => {
   });
 
   it("a correct cluster's logs are still accepted if the validator frequently discards old values and messages to save memory", async () => {
-    const logs = await tracedRun({ protocol, seed: 2, steps: 1000, mix: EVENTFUL });
+    const logs = await tracedRun({ protocol, seed: 2, steps: 1400, mix: EVENTFUL });
     expect([...logs.values()].flat().filter((line) => line.includes('"TakeSnapshot"')).length).toBeGreaterThan(20);
     expect(validated(logs, files, { garbage: 3000, messages: 300 })).toMatchObject({ verdict: 'explained', at: undefined });
   });
