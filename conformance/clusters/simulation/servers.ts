@@ -303,7 +303,24 @@ export class Servers<C, S, M, I extends Tagged, D> {
       // A request that is answered at once relies on a lease.
       if (action.type === 'HandleReadIndexRequest' && answers.length === 0) rounds.begin(m.read, this.readerOf(replica, before));
     }
-    for (const m of answers) rounds.answer(asGiven(m), this.readerOf(replica, before), [rules.electorate(before), rules.electorate(state)]);
+    const states = [before, state];
+    // A primary that becomes the only voter can answer reads and add the next voter in the same step.
+    if (taken.filter(({ type }) => type === 'Reconfigure').length > 1) {
+      const earlier = taken.slice(
+        0,
+        Math.max(
+          0,
+          taken.findIndex(({ type }) => type === 'AnswerReads'),
+        ),
+      );
+      states.push(earlier.reduce((s, action) => this.runnable.act(this.config, replica.self, s, action)?.state ?? s, before));
+    }
+    for (const m of answers)
+      rounds.answer(
+        asGiven(m),
+        this.readerOf(replica, before),
+        states.map((s) => rules.electorate(s)),
+      );
   }
 
   private readerOf({ self, group, clock }: Replica<S, M>, state: S): Reader {

@@ -1,6 +1,7 @@
 import { asRecord } from '../../../../src/core/assert.ts';
 import { compare, read } from '../../../../src/core/index.ts';
 import type { Stored, View } from '../../../../src/replica/contract/runnable.ts';
+import { electors } from '../../../../src/replica/elections.ts';
 import type { ProtocolName } from '../../../../src/replica/protocols/index.ts';
 import { ALPHA } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { ensure, type Findings } from './findings.ts';
@@ -138,6 +139,8 @@ export class Watch {
    */
   survivesLossOf(servers: readonly string[]): boolean {
     return this.groups.every(({ committed, seen, voters }) => {
+      // A learner stops on purpose if the only voter that it knows has an old folder.
+      if ([...seen].some(([name, { view }]) => view.learners.includes(name) && servers.includes(electors(view).join()))) return false;
       const views = [...seen.values()].map(({ view }) => view);
       const term = Math.max(...views.map((view) => view.term));
       const intactIn = (names: readonly string[]): readonly Seen[] =>
