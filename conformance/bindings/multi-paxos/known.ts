@@ -93,6 +93,11 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
     ],
     surviving: [
       {
+        id: 'handle-no-operand-n9zo6',
+        reason:
+          'Exposing it needs a candidate that installs a snapshot in which it is the only voter. old-folder-in-change.slow.test.ts tests that.',
+      },
+      {
         id: 'receive-no-operand-ma2em',
         reason:
           'Exposing it needs a handover to a new voter that has not learned of its promotion yet. The mutant then starts a ballot, which is safe.',

@@ -351,11 +351,16 @@ class SharedWalk<S, A extends Tagged> {
     const code = this.trials.get(mutant)?.sides.code;
     if (code === undefined) return false;
     const isAt = (s: S | undefined, pair: Pair<S> | undefined): boolean => compare(s, pair?.state) === 0;
-    if (!code.init().some((s) => isAt(s, path[0]))) return false;
-    return path.every((to, i) => {
-      const from = path[i - 1];
-      return from === undefined || !('action' in to) || isAt(code.next(from.state, to.action), to);
-    });
+    try {
+      if (!code.init().some((s) => isAt(s, path[0]))) return false;
+      return path.every((to, i) => {
+        const from = path[i - 1];
+        return from === undefined || !('action' in to) || isAt(code.next(from.state, to.action), to);
+      });
+    } catch {
+      // The error is the mutant's, and must not be blamed on the original.
+      return false;
+    }
   }
 
   /** Leaves a mutant to be checked alone. */
