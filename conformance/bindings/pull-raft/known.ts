@@ -63,6 +63,10 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       { id: 'isCore-quantifier-9xusg', reason: 'The system of PullRaft.tla never sends the messages of snapshots or membership changes.' },
     ],
     surviving: [
+      {
+        id: 'mayCommit-no-operand-lgsfa',
+        reason: 'It matters if an entry is replicated during the last step of a change. The mutant commits it later, which is safe.',
+      },
       ...alike('It changes only which sync source a member chooses, and the specification allows any. sources.test.ts tests the choice.', [
         'receiveEntries-no-operand-7e0se',
         'receiveEntries-no-operand-3rjkt',
