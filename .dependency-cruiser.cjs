@@ -49,8 +49,8 @@ const general = [
     },
   ),
   forbid(
-    'typescript-is-optional',
-    'Users may lack the compiler, so code loads it with loadCompiler.',
+    'typescript-loads-lazily',
+    'The compiler is large and is not a dependency, so code loads the copy in dist/ with loadCompiler.',
     { path: SHIPPED },
     { path: 'node_modules/typescript/', dependencyTypesNot: ['type-only', 'type-import'] },
   ),

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BUILD_RECORD, BUILT } from '../conformance/support/inputs.ts';
-import { bundle, declarations, mainModule, readSources, smallScript } from './build/bundle.ts';
+import { bundle, compilerFiles, declarations, mainModule, readSources, smallScript } from './build/bundle.ts';
 import { buildRecord } from './build/digests.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -33,7 +33,7 @@ function replace(path: string, content: string | Uint8Array): boolean {
 /** Syncs `dist/` with these files. Stale files are removed, because they could hide a broken import. @returns the number of files written or removed */
 function update(files: Files): number {
   let changed = [...files].filter(([name, content]) => replace(join(root, 'dist', name), content)).length;
-  for (const name of BUILT.flatMap(filesBelow)) {
+  for (const name of [...BUILT, 'typescript'].flatMap(filesBelow)) {
     if (files.has(name)) continue;
     rmSync(join(root, 'dist', name));
     changed += 1;
@@ -47,6 +47,7 @@ const sources = readSources(root);
 const files = new Map([
   ...(await bundle(root, sources)),
   ...declarations(sources),
+  ...compilerFiles(root),
   ['conformance/cli/main.js', await mainModule(root)] as const,
   ['conformance/cli/small.cjs', await smallScript(root, sources.packages)] as const,
 ]);

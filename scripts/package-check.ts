@@ -2,6 +2,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   cpSync,
+  existsSync,
   lstatSync,
   mkdirSync,
   mkdtempSync,
@@ -131,6 +132,16 @@ export function beginProject({ run }: User): void {
   run('npm', '--prefix', 'project', 'test');
 }
 
+/** Checks that the commands that parse code work where no compiler is installed, and that the package installs no `tsc`. */
+function parseCode({ folder, run }: User): void {
+  assertEqual('the package installs tsc', existsSync(join(folder, 'node_modules/.bin/tsc')), false);
+  run('npx', 'lockstep', 'init', 'plain');
+  const conform = (): string => run('npx', 'lockstep', 'conform', 'plain/binding.ts', '--json', '--cache', 'results');
+  conform();
+  assertEqual('lockstep conform --cache: cached', JSON.parse(conform()).models[0].cached, true);
+  run('npx', 'lockstep', 'mutate', 'plain/binding.ts');
+}
+
 /**
  * Packs a fresh clone, so that only committed files count, and checks the tarball with publint and attw. Then installs it into an empty project, and tries
  * the documented features there. `--all-sources` also installs from the clone's folder and from its git URL. The installations share an npm cache that starts
@@ -239,7 +250,9 @@ async function main(place: string, allSources: boolean, isBuilt: boolean): Promi
   say('packed');
   lint(packed);
   say('looked at');
-  beginProject(await use('tarball', packed));
+  const user = await use('tarball', packed);
+  parseCode(user);
+  beginProject(user);
   say('tarball: a project begun');
   if (allSources) await use('git', '--allow-git=root', `git+${pathToFileURL(clone)}`);
 }

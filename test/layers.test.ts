@@ -48,7 +48,7 @@ const planted: readonly Planted[] = [
   ['page-asks-its-session', 'conformance/explorer/page/a.ts', '../../traces/index.ts'],
   ['page-is-an-end', 'conformance/explorer/d.ts', './page/index.ts'],
   ['no-dev-dependency', 'conformance/runner/d.ts', 'fast-check'],
-  ['typescript-is-optional', 'conformance/mutation/a.ts', 'typescript'],
+  ['typescript-loads-lazily', 'conformance/mutation/a.ts', 'typescript'],
 ];
 
 /** Imports that come close to a rule, but break none. */

@@ -238,6 +238,20 @@ function licences(root: string, moduleIds: readonly string[]): ReadonlyMap<strin
   return new Map([...names].map((name) => [`chunks/${name}.LICENSE`, textIn(join(root, 'node_modules', name))]));
 }
 
+/**
+ * TypeScript's API, unmodified, with its licences and the declarations of ECMAScript's library, which it reads from its own folder.
+ * As a dependency it would be 24 MB, and its `tsc` could replace the user's.
+ */
+export function compilerFiles(root: string): ReadonlyMap<string, Uint8Array> {
+  const read = (path: string): Uint8Array => readFileSync(join(root, 'node_modules/typescript', path));
+  const libraries = readdirSync(join(root, 'node_modules/typescript/lib')).filter((name) => /^lib\.(es|decorators)/.test(name));
+  return new Map([
+    ['typescript/typescript.cjs', read('lib/typescript.js')],
+    ...libraries.map((name) => [`typescript/${name}`, read(`lib/${name}`)] as const),
+    ...['LICENSE.txt', 'ThirdPartyNoticeText.txt'].map((name) => [`typescript/${name}`, read(name)] as const),
+  ]);
+}
+
 /** The files of `dist/`, by their names there. */
 export async function bundle(
   root: string,
@@ -247,9 +261,8 @@ export async function bundle(
     cwd: root,
     input: Object.fromEntries([...new Set([...exported, ...programs])].map((path) => [path.replace(/\.ts$/, ''), join(root, path)])),
     platform: 'node',
-    // Runtime dependencies stay external, and so does TypeScript, which may be missing. The other packages are bundled, because every command loads them, and
-    // separate files would take twice as long.
-    external: [...packages, 'typescript'],
+    // Runtime dependencies stay external. The other packages are bundled, because every command loads them, and separate files would take twice as long.
+    external: [...packages],
     plugins: [ownAddresses(root), localRequire],
     // The checker compiles specifications to functions at run time.
     checks: { eval: false },
@@ -322,7 +335,7 @@ export async function smallScript(root: string, packages: readonly string[]): Pr
     cwd: root,
     input: join(root, COMMAND),
     platform: 'node',
-    external: [...packages, 'typescript'],
+    external: [...packages],
     plugins: [onlyCheck, ownAddresses(root, true)],
     checks: { eval: false },
   });

@@ -4,7 +4,7 @@ import { loadCompiler } from '../../conformance/mutation/code/sources-node.ts';
 import { failuresOf, guardsOf } from '../../scripts/guards/select.ts';
 import { mutantsOf } from '../conformance/mutation/code/mutants-of.ts';
 
-const ts = await loadCompiler();
+const ts = loadCompiler();
 const idsIn = (body: string, file: string = 'src/p/actions.ts'): readonly string[] =>
   guardsOf(mutantsOf(ts, file, `function Append(s) { ${body} }`), {});
 

@@ -8,7 +8,7 @@ import { CORE, type CodeGuard, compiledPath, GUARD, type Listing, type Patch, pa
 
 /** The protocols' TypeScript and compiled JavaScript by path, and the patches of their mutants. @throws MutationSetupError */
 export async function codeTexts(root: string, catalogues: readonly Catalogue[]): Promise<Texts> {
-  const ts = await loadCompiler();
+  const ts = loadCompiler();
   const texts = new Map<string, string>();
   const visit = (path: string): void => {
     if (path === CORE || texts.has(path)) return;

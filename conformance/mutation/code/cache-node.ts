@@ -11,14 +11,14 @@ import { loadCompiler, type Sources } from './sources-node.ts';
 export type MutantCache = (protocol: string, mutant: Mutant, models: readonly string[]) => Promise<CacheEntry<MutantReport>>;
 
 /** @param code the inputs of a user's code, or undefined for Lockstep's own protocols */
-export async function mutantCache(
+export function mutantCache(
   cache: ResultCache,
   { root, entry, texts }: Sources,
   bounds: readonly Pick<Bound, 'protocol' | 'spec' | 'models'>[],
   code?: Inputs,
-): Promise<MutantCache> {
+): MutantCache {
   const { cwd } = cache;
-  const compiled = inputsOf(cwd, [entry, texts, (await loadCompiler(root)).version, hostedExplorer(cwd)]);
+  const compiled = inputsOf(cwd, [entry, texts, loadCompiler().version, hostedExplorer(cwd)]);
   const known = new Map<string, Promise<Inputs>>();
   const load = (spec: string, config: string): Promise<Inputs> =>
     getOrCompute(known, `${spec}\n${config}`, () => loadInputs(root, spec, config));

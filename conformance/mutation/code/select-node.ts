@@ -92,7 +92,7 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
   for (const { catalogue, mutants, usual } of selections) {
     const sources = cache && (await readSources(packageRoot(), catalogue));
     const found = await runMutants(catalogue, {
-      ...(cache && sources && { sources, cache: await mutantCache(cache, sources, [catalogue]) }),
+      ...(cache && sources && { sources, cache: mutantCache(cache, sources, [catalogue]) }),
       root: packageRoot(),
       program,
       models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
@@ -156,7 +156,7 @@ export async function runGenerated(targets: readonly Target[], request: Request,
       root,
       program,
       signal: watcher.signal,
-      cache: cache && (await mutantCache(cache, generated.sources, bounds, code)),
+      cache: cache && mutantCache(cache, generated.sources, bounds, code),
       trustKnown: request.trustKnown === true,
       workers,
       onProgress: (run, p) => watcher.onProgress(`${run.title} in the model ${p.model}, ${counted(p.states, 'state')}`),

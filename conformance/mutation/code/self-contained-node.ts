@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
 import { decodeText, messageOf } from '../../support/index.ts';
 import { BUILT, distDigest, type Inputs, inputsOf, pathIn } from '../../support/index-node.ts';
-import { type Compiler, INSTALL, loadCompiler, type Node } from './sources-node.ts';
+import { type Compiler, loadCompiler, type Node } from './sources-node.ts';
 
 /** The globals through which a module can reach files, the environment, the clock, or state that other modules share. */
 const GLOBALS: ReadonlySet<string> = new Set(
@@ -67,8 +67,7 @@ export async function codeInputs(cwd: string, path: string): Promise<Inputs> {
     // `conform` would read the tsconfig.json beside the link, and `mutate` the one beside its target.
     if (lstatSync(resolve(cwd, path)).isSymbolicLink()) return `${path} is a symbolic link`;
     const entry = realpathSync(resolve(cwd, path));
-    const ts = await loadCompiler(dirname(entry)).catch(() => undefined);
-    if (ts === undefined) return `reading the code needs the package typescript. Run: ${INSTALL}`;
+    const ts = loadCompiler();
     const tsconfig = readTsconfig(dirname(entry));
     // Node ignores the `paths` of a tsconfig.json, and either Node or the compiler may load a module.
     const resolvers = await Promise.all([...new Set([tsconfig?.path, undefined])].map((one) => resolverFor(dirname(entry), one)));

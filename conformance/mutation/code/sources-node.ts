@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join, posix, relative, resolve } from 'node:path';
+import { dirname, join, posix, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TsConfigJson } from 'get-tsconfig';
 import type { CompilerOptions, Node, SourceFile, TypeChecker } from 'typescript';
@@ -32,7 +32,6 @@ export type {
   TypeChecker,
 } from 'typescript';
 
-/** The TypeScript compiler. It is a development dependency, so it may not be installed. */
 export type Compiler = typeof import('typescript');
 
 /** The entry module and everything that it imports, by path from the root of the project. */
@@ -45,29 +44,16 @@ export interface Sources {
   compile(path: string, text: string): string;
 }
 
-/** The compiler's API is missing from version 7. */
-export const INSTALL = 'npm install --save-dev typescript@6';
-
-/** Loads the compiler that is installed beside Lockstep, or else the project's. @throws MutationSetupError if neither can be used */
-export async function loadCompiler(project: string = process.cwd()): Promise<Compiler> {
-  let problem = 'is not installed';
-  for (const from of [import.meta.url, resolve(project, 'index.js')]) {
-    try {
-      // `require` is faster than `import` here, because `import` makes Node.js scan the nine megabytes twice more.
-      const ts: Compiler = createRequire(from)('typescript');
-      if (typeof ts.transpileModule === 'function' && ts.ScriptTarget.ES2023 !== undefined) return ts;
-      problem = `has version ${ts.version}`;
-    } catch {
-      // The next place may have it.
-    }
-  }
-  throw new MutationSetupError(`Mutants are made with the package typescript, version 5.5 to 6, but it ${problem}. Run: ${INSTALL}`);
+/** Loads the TypeScript 6 that the build copies to `dist/typescript/`. A project may have no compiler, or version 7, which lacks this API. */
+export function loadCompiler(): Compiler {
+  // `require` is faster than `import` here, because `import` makes Node.js scan the nine megabytes twice more.
+  return createRequire(import.meta.url)(import.meta.url.endsWith('.ts') ? 'typescript' : '../../../typescript/typescript.cjs');
 }
 
 /** Reads and compiles everything that an entry module imports at run time, except packages. @throws MutationSetupError */
 export async function readSources(folder: string, { entry }: { readonly entry: string }): Promise<Sources> {
   const root = realpathSync(folder);
-  const ts = await loadCompiler(root);
+  const ts = loadCompiler();
   const tsconfig = readTsconfig(root);
   const options = classOptions(tsconfig?.config.compilerOptions ?? {});
   const locate = await resolverFor(root, tsconfig?.path);

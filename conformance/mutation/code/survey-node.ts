@@ -40,7 +40,7 @@ export interface Generated {
 /** Generates all mutants of a project. @throws MutationSetupError */
 export async function generateAll(project: Project): Promise<Generated> {
   const sources = await readSources(project.root, project);
-  const compiler = await loadCompiler(project.root);
+  const compiler = loadCompiler();
   return { project, sources, compiler, mutants: generate(compiler, sources, project) };
 }
 

@@ -51,28 +51,24 @@ const ACCESSED = '*.';
 
 export class Declarations {
   private readonly modules: ReadonlyMap<string, Module>;
-  private readonly isParsed: boolean;
   /** Every name that follows a dot in any module. */
   private readonly accessed: ReadonlySet<string>;
 
   /**
-   * @param ts the compiler; without it, each file counts as one declaration
    * @param texts the source of each module, by path
    * @param read a cache of parsed modules, which is shared between versions because most modules are the same
    * @param imports the resolved specifiers; any other specifier is taken as a relative path
    */
-  constructor(ts: Compiler | undefined, texts: Version['texts'], read: Map<string, Module>, imports: Version['imports'] = new Map()) {
+  constructor(ts: Compiler, texts: Version['texts'], read: Map<string, Module>, imports: Version['imports'] = new Map()) {
     this.modules = new Map(
       [...texts].map(([path, text]) => {
         const files = imports.get(path) ?? new Map<string, string>();
         const key = `${path}\n${[...files]}\n${text}`;
-        const module =
-          read.get(key) ?? (ts === undefined || path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read());
+        const module = read.get(key) ?? (path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read());
         read.set(key, module);
         return [path, module];
       }),
     );
-    this.isParsed = ts !== undefined;
     this.accessed = new Set(
       [...texts.values()].flatMap((text) => [...text.matchAll(/\.([A-Za-z_$][\w$]*)/g)].map(([, name = '']) => name)),
     );
@@ -82,7 +78,7 @@ export class Declarations {
   neededBy(roots: readonly Name[]): ReadonlyMap<string, Declaration> {
     const found = new Map<string, Declaration>();
     const seen = new Set<string>();
-    const waiting = this.isParsed ? [...roots] : [...this.modules.keys()].map((file) => ({ file, name: file }));
+    const waiting = [...roots];
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
       const key = `${next.file} ${next.name}`;
       if (seen.has(key)) continue;

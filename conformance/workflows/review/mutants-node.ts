@@ -4,7 +4,7 @@
  */
 import { join, posix } from 'node:path';
 import { type MutantReport, MutationSetupError } from '../../mutation/index.ts';
-import { type Asked, type Changed, type GeneratedMutant, generateAll, loadCompiler, survey } from '../../mutation/index-node.ts';
+import { type Asked, type Changed, type GeneratedMutant, generateAll, survey } from '../../mutation/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { withAbortSignal } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
@@ -34,8 +34,6 @@ const MAX_SLIPS = 60;
 
 export interface SlipOptions {
   readonly version: Version & { readonly loaded: LoadedVersion };
-  /** The root of the repository, from which packages are looked up. */
-  readonly packages: string;
   readonly isChanged: Changed;
   /** The declarations that are new or have changed. */
   readonly changed: readonly Declaration[];
@@ -65,9 +63,9 @@ export const NO_SLIPS: Slips = { slips: [], others: 0, notes: [] };
 /** Generates mutants in the changed lines, and tries them. */
 export async function slipsOf(options: SlipOptions): Promise<Slips> {
   const { version, isChanged, bindings, workers, program } = options;
-  if (bindings.size === 0 || (await loadCompiler(options.packages).catch(() => undefined)) === undefined) return NO_SLIPS;
+  if (bindings.size === 0) return NO_SLIPS;
   const { home, entry } = version;
-  const { folder } = await loadable(version, true);
+  const { folder } = loadable(version, true);
   const inRepository = (file: string): string => posix.join(home, file);
   // Only Lockstep's own protocols are known to be pure.
   const isPure = version.isOwn;

@@ -28,8 +28,6 @@ interface Exported {
 }
 
 export interface Plan {
-  /** Notes about the parts of the review that had to be skipped. */
-  readonly notes: readonly string[];
   /** The titles of changed bindings that have none of the selected models. */
   readonly leftOut: readonly string[];
   /** The models that the change may affect, but that were not selected. */
@@ -57,9 +55,6 @@ export interface PlanOptions extends ScopeOptions {
   readonly folder: string;
 }
 
-const NO_COMPILER =
-  'The package typescript is not installed, so review tracks changes only by file and tries no mutants. Run: npm install --save-dev typescript@6';
-
 /** @throws TlaError `usage` if a version has no bindings */
 export async function planned(repository: Repository, options: PlanOptions): Promise<Plan> {
   const { range, model } = options;
@@ -70,7 +65,7 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
   if (model !== undefined && !names.some((name) => name === model || name.endsWith(`/${model}`)))
     throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
   const isChanged = changedLines(repository.root, range.base, range.head);
-  const compiler = await loadCompiler(repository.root).catch(() => undefined);
+  const compiler = loadCompiler();
   const changes = new Changes(before, after, isChanged, repository.root, compiler);
   const scope = new Scope(repository, before, after, compiler, options);
   const found = after.bindings.map((exported) => {
@@ -78,7 +73,6 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
     return { title: titleOf(exported.binding), ...change, ...scope.modelsFor(exported.binding, change.isCodeChanged) };
   });
   return {
-    notes: compiler === undefined ? [NO_COMPILER] : [],
     leftOut: found.filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0).map(({ title }) => title),
     notRun: found.flatMap(({ notRun }) => notRun),
     after,
@@ -102,7 +96,7 @@ async function versionOf(snapshot: Snapshot, name: string, entry: string): Promi
     );
   };
   const version = await readVersion(snapshot, entry).catch(refuse);
-  const { url } = await loadable(version);
+  const { url } = loadable(version);
   const exported = await importBindings('', fileURLToPath(url)).catch(refuse);
   const bindings = bindingsIn(exported);
   const home = join(snapshot.root, version.home);
@@ -142,7 +136,7 @@ class Changes {
   private readonly isChanged: Changed;
   private readonly root: string;
 
-  constructor(before: Ready, after: Ready, isChanged: Changed, root: string, compiler: Compiler | undefined) {
+  constructor(before: Ready, after: Ready, isChanged: Changed, root: string, compiler: Compiler) {
     this.versions = [before, after];
     const read = new Map<string, Module>();
     this.declarations = [

@@ -127,7 +127,7 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
     const { interrupted, onModel: heed, onModelProgress: onProgress } = watcher;
     const models = await compareModels(plan, { size: workers, interrupted, heed, onProgress });
     const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
-    const { slips, others, notes } = await trySlips(request, watcher, plan, models, repository.root);
+    const { slips, others, notes } = await trySlips(request, watcher, plan, models);
     return {
       names: range.names,
       models: [...models, ...uncompared(plan, model)],
@@ -138,7 +138,7 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
       slips: slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })),
       moreSlips: others,
       apart: apartIn(plan, models),
-      notes: [...plan.notes, ...notes],
+      notes,
     };
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -151,7 +151,6 @@ async function trySlips(
   { interrupted, onSlipProgress: onProgress }: ReviewWatcher,
   { after: version, isChanged, changed }: Plan,
   models: readonly ModelReview[],
-  packages: string,
 ): Promise<Slips> {
   if (seconds === 0) return NO_SLIPS;
   if (models.some((model) => model.refuted > 0))
@@ -160,7 +159,7 @@ async function trySlips(
   const children = version.bindings.filter(({ binding }) => isChild(binding)).map(({ binding }) => titleOf(binding));
   for (const { binding, name } of models.filter((model) => !children.includes(model.binding)))
     bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
-  return slipsOf({ packages, version, isChanged, changed, bindings, known, program, workers, seconds, interrupted, onProgress });
+  return slipsOf({ version, isChanged, changed, bindings, known, program, workers, seconds, interrupted, onProgress });
 }
 
 const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];

@@ -38,7 +38,7 @@ export class Scope {
   private readonly isSameCode: boolean;
   private readonly common: Omit<ModelJob, 'binding' | 'model' | 'compares' | 'isExplored'>;
 
-  constructor(repository: Repository, before: Compared, after: Compared, ts: Compiler | undefined, options: ScopeOptions) {
+  constructor(repository: Repository, before: Compared, after: Compared, ts: Compiler, options: ScopeOptions) {
     const { cwd, range, maxStates, until } = options;
     const { root: working } = repository;
     const both = [before, after];
@@ -48,7 +48,7 @@ export class Scope {
     this.checks = changedChecks(before.checks, after.checks);
     const changed = repository.changed(range);
     const hasChild = both.some(({ bindings }) => bindings.some(({ binding }) => isChild(binding)));
-    const isContained = !after.isOwn && !hasChild && ts !== undefined && both.every((version) => isSelfContained(ts, version));
+    const isContained = !after.isOwn && !hasChild && both.every((version) => isSelfContained(ts, version));
     // Lockstep's own protocols are pure functions, so their declarations show everything that they use.
     this.isClosed = isContained || after.isOwn;
     this.isSameCode = isContained && isSameCode(ts, before, after, changed);

@@ -78,14 +78,14 @@ const TYPED = /\.([cm]?)ts$/;
  * @param asWritten keeps the TypeScript, so that mutants can be made from it
  * @returns the folder that corresponds to the root of the repository, and the URL of the entry module
  */
-export async function loadable(
+export function loadable(
   { snapshot, texts, engine, entry, isOwn }: Version,
   asWritten: boolean = false,
-): Promise<{ readonly folder: string; readonly url: string }> {
+): { readonly folder: string; readonly url: string } {
   if (!isOwn) return { folder: snapshot.root, url: pathToFileURL(join(snapshot.root, entry)).href };
   const folder = join(snapshot.root, asWritten ? '.review-sources' : '.review-modules');
   // There are many modules, so they are compiled once for all threads.
-  const compiler = asWritten || loadsTypes ? undefined : await loadCompiler();
+  const compiler = asWritten || loadsTypes ? undefined : loadCompiler();
   const fileOf = (path: string): string => join(folder, compiler === undefined ? path : path.replace(TYPED, '.$1js'));
   for (const [path, text] of texts) {
     if (compiler === undefined || !TYPED.test(path)) writeText(fileOf(path), text);

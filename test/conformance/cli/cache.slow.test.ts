@@ -167,5 +167,5 @@ it.for([
   ["export { a } from 'other';", "line 1 uses 'other'"],
   ["import type { A } from 'other'; let a: Date; const o = { process: 1 }; o.process; class B { constructor() {} fetch() {} }", undefined],
 ])('in %j, the way to other inputs is: %s', async ([text = '', expected]) => {
-  expect(escapeIn(await loadCompiler(), 'a.ts', text, () => false)).toBe(expected);
+  expect(escapeIn(loadCompiler(), 'a.ts', text, () => false)).toBe(expected);
 });

@@ -16,7 +16,7 @@ import { Folder } from '../../cli/support.ts';
 import { mutantsOf } from './mutants-of.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
-const ts = await loadCompiler();
+const ts = loadCompiler();
 const folder = new Folder();
 afterEach(() => folder.remove());
 

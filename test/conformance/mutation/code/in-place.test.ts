@@ -5,7 +5,7 @@ import { Shadows } from '../../../../conformance/mutation/code/shadows.ts';
 import { loadCompiler, transpile } from '../../../../conformance/mutation/code/sources-node.ts';
 import { mutantsOf } from './mutants-of.ts';
 
-const ts = await loadCompiler();
+const ts = loadCompiler();
 
 /** It has no semicolons, and it keeps state in a WeakMap. The schemata must break neither. */
 const QUEUE = `const owners = new WeakMap()

@@ -5,7 +5,7 @@ import { loadCompiler } from '../../../../conformance/mutation/code/sources-node
 import { mutate } from '../../../../conformance/mutation/edit.ts';
 import { mutantsOf } from './mutants-of.ts';
 
-const ts = await loadCompiler();
+const ts = loadCompiler();
 
 /** The titles of the mutants of one kind, without the name of the function. */
 function changes(kind: string, text: string): readonly string[] {

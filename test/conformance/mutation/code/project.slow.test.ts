@@ -139,6 +139,6 @@ test('in a binding file, the implementation is mutated but the mapping to the sp
       code: () => ({ next: (s) => door.open(s) && s }),
       refinement: (t) => ({ variables: { x: (s) => shown(s) || s.n <= 3 } }),
     });`;
-  const places = mutantsOf(await loadCompiler(), 'binding.ts', text, false).map(({ within }) => within);
+  const places = mutantsOf(loadCompiler(), 'binding.ts', text, false).map(({ within }) => within);
   expect([...new Set(places)]).toEqual(['door.open', 'door.shut', 'binding.code.next']);
 });

@@ -8,7 +8,7 @@ import { generateAll, projectOf } from '../../../../conformance/mutation/code/su
 import type * as multiPaxos from '../../../../src/multi-paxos/index.ts';
 import { mutantsOf } from './mutants-of.ts';
 
-const ts = await loadCompiler();
+const ts = loadCompiler();
 afterEach(() => Reflect.deleteProperty(globalThis, SWITCH));
 
 const FILE = 'code.ts';

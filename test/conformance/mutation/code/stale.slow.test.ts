@@ -7,7 +7,7 @@ import { loadCompiler, type Node, type SourceFile } from '../../../../conformanc
 import { type Edits, filesOf, mutate } from '../../../../conformance/mutation/edit.ts';
 import { planted } from '../../../../scripts/nemesis/planted/run.ts';
 
-const ts = await loadCompiler();
+const ts = loadCompiler();
 const read = (path: string): string => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8');
 
 /** Returns the syntax errors and the undefined names in a file. They would make a mutant crash, and a crash counts as caught. */

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
 import { changedArms, Declarations } from '../../../../conformance/workflows/review/declarations-node.ts';
 
-const compiler = await loadCompiler();
+const compiler = loadCompiler();
 
 function declarationsOf(texts: Readonly<Record<string, string>>): Declarations {
   return new Declarations(compiler, new Map(Object.entries(texts)), new Map());

@@ -14,6 +14,6 @@ test("review can load the bindings of Lockstep's own repository, with all their 
   const folder = new Folder();
   onTestFinished(() => folder.remove());
   const version = await readVersion(new Snapshot(repository, undefined, realpathSync(folder.path)), 'conformance/bindings/index.ts');
-  const loaded = bindingsIn(await import((await loadable(version)).url));
+  const loaded = bindingsIn(await import(loadable(version).url));
   expect(loaded.map(titleOf)).toEqual(bindings.map(titleOf));
 });
