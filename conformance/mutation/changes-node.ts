@@ -1,9 +1,24 @@
 /** Finds the lines that `--since` selects. */
 import { posix } from 'node:path';
+import { orUndefined, usageError } from '../checker/index.ts';
 import { git } from '../support/index-node.ts';
 
 /** Returns whether any line from `first` to `last` of a file has changed. */
 export type Changed = (file: string, first: number, last: number) => boolean;
+
+/** The advice for a checkout that lacks a branch or a part of its history. */
+export const FETCH_ALL =
+  'In GitHub Actions, give actions/checkout `fetch-depth: 0`, and name a branch as origin/NAME. Elsewhere, fetch the branch, with `git fetch --unshallow` in a shallow clone';
+
+/** Resolves a revision. @throws TlaError `usage` */
+export function commitOf(root: string, revision: string): string {
+  // This reports a folder that is not in a repository.
+  git(root, ['rev-parse', '--git-dir']);
+  // `--end-of-options` keeps a name that starts with a dash from being read as an option.
+  const commit = orUndefined(() => git(root, ['rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`]));
+  if (commit === undefined) throw usageError(`There is no revision ${revision} in this checkout. ${FETCH_ALL}`);
+  return commit.trim();
+}
 
 /**
  * Finds the lines that differ from a revision, committed or not. All lines of an untracked file count as changed.
@@ -11,8 +26,7 @@ export type Changed = (file: string, first: number, last: number) => boolean;
  */
 export function changedLines(root: string, revision: string, until?: string): Changed {
   const ask = (...args: readonly string[]): string => git(root, args, process.env, `git cannot list the changes since ${revision}`);
-  // `--end-of-options` keeps a name that starts with a dash from being read as an option.
-  const commit = ask('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
+  const commit = commitOf(root, revision);
   const diff = ask(
     '-c',
     'core.quotePath=false',

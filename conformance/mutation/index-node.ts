@@ -1,5 +1,5 @@
 /** The exports of this folder that need Node. */
-export { type Changed, changedLines } from './changes-node.ts';
+export { type Changed, changedLines, commitOf, FETCH_ALL } from './changes-node.ts';
 export { mutantWorker } from './code/child-node.ts';
 export { conformLive } from './code/conform-node.ts';
 export { armOf, memberName } from './code/forms.ts';

@@ -2,10 +2,11 @@
 
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { FAULT_KINDS, type FaultKind } from '../../../src/node/server/simulation/faults.ts';
 import { PROTOCOLS, protocolName } from '../../../src/replica/protocols/index.ts';
+import { traceSpecifications } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import {
   addTally,
@@ -27,7 +28,16 @@ import {
   unreached,
   verdictOf,
 } from '../../clusters/index.ts';
-import { colorsFor, type Finding, isUserProject, problemFinding, type Report, seeText } from '../../runner/index-node.ts';
+import {
+  colorsFor,
+  type Finding,
+  isUserProject,
+  packageRoot,
+  problemFinding,
+  type Report,
+  seeText,
+  typedPath,
+} from '../../runner/index-node.ts';
 import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
 import { foundIn, type Shard, type Shares, shellLine } from '../../support/index-node.ts';
 import { statusLine } from '../print/progress.ts';
@@ -181,9 +191,9 @@ function textOf({ io }: Host, result: SimulationResult, { json }: JsonFlag): str
   return json === true ? `${JSON.stringify(simulationDocument(result))}\n` : simulationText(result, io.colors);
 }
 
-function printResult(host: Host, result: SimulationResult, flags: JsonFlag): number {
+function printResult(host: Host, result: SimulationResult, flags: JsonFlag & Pick<Flags, 'machine'>): number {
   host.io.out(textOf(host, result, flags));
-  host.report(simulationReport(result));
+  host.report(simulationReport(result, host.io.cwd, flags.machine));
   return CODES[result.verdict];
 }
 
@@ -274,20 +284,23 @@ export function claim({ verdict, tallies, complete, requiresCoverage, requiresPa
   }
 }
 
-function simulationReport(result: SimulationResult): Report {
+/** A finding points to the user's state machine, or else to the specification that the protocol's logs must follow. */
+function simulationReport(result: SimulationResult, cwd: string, machine: string | undefined): Report {
   const { tallies, complete, command, story, seconds } = result;
   const findings = tallies.map((tally): Finding => {
     const of = { suite: 'simulation', name: tally.protocol, seconds: seconds / tallies.length };
+    const file = machine ?? join(packageRoot(), traceSpecifications[tally.protocol] ?? '');
+    const places = [{ file: typedPath(cwd, resolve(cwd, file)) }];
     const [failure] = tally.failures;
     if (failure !== undefined) {
       const message = `${failure.property}: ${failure.message} (seed ${failure.seed})`;
       const details = story?.failure.seed === failure.seed ? [...story.account, story.command].join('\n') : '';
       const explorer = details === '' ? undefined : story?.explorer;
-      return problemFinding(of, 'failed', { rule: failure.kind, message, details, explorer });
+      return problemFinding(of, 'failed', { rule: failure.kind, message, places, details, explorer });
     }
     const lacksPairs = result.requiresPairs && missingPairs(tallies).length > 0;
     const isShown = result.verdict === 'ok' || (!lacksPairs && verdictOf([tally], complete, result.requiresCoverage) === 'ok');
-    return isShown ? { ...of, verdict: 'passed' } : problemFinding(of, 'error', { rule: 'incomplete', message: claim(result) });
+    return isShown ? { ...of, verdict: 'passed' } : problemFinding(of, 'error', { rule: 'incomplete', message: claim(result), places });
   });
   return { findings, claim: claim(result), command };
 }

@@ -112,6 +112,8 @@ function linkOf({ explorer }: Review, { link }: Pick<ActionChange, 'link'>): str
 /** A failure of the version under review. */
 interface Failure extends Pick<ActionChange, 'link'> {
   readonly title: string;
+  /** The property or the action. */
+  readonly subject: string | undefined;
   readonly model: string;
   readonly path: readonly (string | null)[];
 }
@@ -123,7 +125,7 @@ function violations({ models }: Review): readonly Failure[] {
     if (violated === undefined) continue;
     const { property, path, link } = violated;
     if (path.length < (found.get(property)?.path.length ?? Number.POSITIVE_INFINITY))
-      found.set(property, { title: `The specification violates ${property}`, model: name, path, link });
+      found.set(property, { title: `The specification violates ${property}`, subject: property, model: name, path, link });
   }
   return [...found.values()];
 }
@@ -135,7 +137,8 @@ function differences({ models }: Review): readonly Failure[] {
   const { path, step, kind, next, message, link } = found.difference;
   const isOneSided = (kind === 'spec-only' || kind === 'code-only') && (next.spec === null || next.code === null);
   const does = isOneSided ? `only the ${next.code === null ? 'specification' : 'code'} takes it` : message;
-  return [{ title: `Code and specification disagree on ${step ?? 'the initial states'}: ${does}`, model: found.name, path, link }];
+  const title = `Code and specification disagree on ${step ?? 'the initial states'}: ${does}`;
+  return [{ title, subject: step?.split('(')[0], model: found.name, path, link }];
 }
 
 function failuresOf(review: Review): readonly Failure[] {
@@ -396,10 +399,11 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
     const found = review.counterparts.find(({ name }) => name === action);
     const place = (side: Side | undefined, role: string): readonly Place[] =>
       side === undefined ? [] : [{ file: side.file, line: side.line, role }];
+    const places = [...place(found?.code, 'code'), ...place(found?.specification, 'specification')];
     return problemFinding({ suite: model, name: action, seconds: 0 }, verdict, {
       rule: refuted > 0 ? 'divergence' : 'changed',
       message: headline(change, plain),
-      places: [...place(found?.code, 'code'), ...place(found?.specification, 'specification')],
+      places: places.length > 0 ? places : [review.placeOf(model, action)],
       trace: [...example.path.map(({ label }) => label), example.step].map((label) => ({ label, place: undefined })),
       details: changeText(review, change, plain),
       explorer: linkOf(review, change),
@@ -408,17 +412,24 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
   const checks = review.checks
     .filter(({ mayWeaken }) => mayWeaken)
     .map((one) =>
-      problemFinding({ suite: 'checks', name: one.subject, seconds: 0 }, verdict, { rule: 'changed', message: checkText(one) }),
+      problemFinding({ suite: 'checks', name: one.subject, seconds: 0 }, verdict, {
+        rule: 'changed',
+        message: checkText(one),
+        places: [review.placeOf(one.models[0] ?? '', one.subject)],
+      }),
     );
   const compared = review.models.map((model): Finding => {
     const of = { suite: model.binding, name: model.name, seconds: model.seconds };
     const [failure] = failuresOf(only(review, model));
+    const places = [review.placeOf(model.name, failure?.subject)];
     if (failure !== undefined)
-      return problemFinding(of, verdict, { rule: model.difference === undefined ? 'safety' : 'divergence', message: failure.title });
-    if (model.unread !== undefined) return problemFinding(of, 'error', { rule: 'incomplete', message: model.unread });
-    return model.complete
-      ? { ...of, verdict: 'passed' }
-      : problemFinding(of, 'error', { rule: 'incomplete', message: model.leftOut ?? 'a limit was reached' });
+      return problemFinding(of, verdict, {
+        rule: model.difference === undefined ? 'safety' : 'divergence',
+        message: failure.title,
+        places,
+      });
+    if (model.complete && model.unread === undefined) return { ...of, verdict: 'passed' };
+    return problemFinding(of, 'error', { rule: 'incomplete', message: model.unread ?? model.leftOut ?? 'a limit was reached', places });
   });
   return {
     findings: [...findings, ...checks, ...compared],

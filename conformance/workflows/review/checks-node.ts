@@ -1,7 +1,7 @@
 /** Compares what the models of two versions check. Equal steps say nothing about a dropped model, a weaker property or a smaller bound. */
 import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { type CfgValue, type Config, loadModule, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
+import { type CfgValue, type Config, type Loc, loadModule, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
 import { remembering } from '../../engines/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { findSpec, isLive, modelsOf, readsData, type Selected } from '../../runner/index-node.ts';
@@ -24,12 +24,16 @@ export interface CheckChange {
 interface Setting {
   readonly value?: string | undefined;
   readonly hash?: string | undefined;
+  readonly loc?: Loc | undefined;
 }
 
 type Entry = readonly [subject: string, setting: Setting];
 
 /** One model of one version. */
 export interface ModelChecks {
+  readonly module: ResolvedModule;
+  /** The path of the configuration, as in a `Loc`. */
+  readonly config: string;
   readonly settings: ReadonlyMap<string, Setting>;
   /** The fingerprint of the initial states and the steps. */
   readonly steps: string;
@@ -66,6 +70,8 @@ function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded
   const config = parseConfig(files.config);
   const entries = [...bindingSettings(selected), ...configSettings(config, loaded)];
   return {
+    module: loaded.module,
+    config: files.config.path,
     settings: new Map(entries.filter(([, { value, hash }]) => (value ?? hash) !== undefined)),
     steps: [config.specification, config.init, config.next].map((one) => one && hashOf(loaded, one.name)).join(),
     files: [...loaded.paths, files.config.path].map((path) => realpathSync(resolve(home, path))),
@@ -81,6 +87,11 @@ function cached({ hashes }: Loaded, key: string, compute: () => string | undefin
 
 function hashOf(loaded: Loaded, name: string): string | undefined {
   return cached(loaded, name, () => fingerprintOf(loaded.module.lookup(name)).hash);
+}
+
+/** Whether a subject is set in the binding, and not in the specification or its configuration. */
+export function isOfBinding(subject: string): boolean {
+  return ['model', 'size', 'walks', 'relation', 'network', 'concurrency'].includes(subject);
 }
 
 function bindingSettings({ binding, model }: Selected): readonly Entry[] {
@@ -115,14 +126,17 @@ function configSettings(config: Config, loaded: Loaded): readonly Entry[] {
     `CONSTANT ${within === undefined ? '' : `${within}!`}${name}${args === undefined ? '' : `(${args.map(valueText).join(', ')})`}`;
   const specification = config.specification && module.lookup(config.specification.name);
   const body = specification?.k === 'op' ? specification.body : undefined;
+  const [assumed] = module.assumes;
   return [
-    ...Object.entries(formulas).flatMap(([kind, all]) => all.map(({ name }): Entry => [`${kind} ${name}`, { hash: hashOf(loaded, name) }])),
-    ...config.assignments.map((one): Entry => [constant(one), { value: valueText(one.value) }]),
-    ...config.replacements.map((one): Entry => [constant(one), { value: one.by, hash: hashOf(loaded, one.by) }]),
-    ...module.variables.map(({ name }): Entry => [`VARIABLE ${name}`, { hash: '' }]),
-    ['ASSUME', { hash: module.assumes.length === 0 ? undefined : cached(loaded, 'ASSUME', () => fingerprintOf(module.assumes).hash) }],
+    ...Object.entries(formulas).flatMap(([kind, all]) =>
+      all.map(({ name }): Entry => [`${kind} ${name}`, { hash: hashOf(loaded, name), loc: module.lookup(name)?.loc }]),
+    ),
+    ...config.assignments.map((one): Entry => [constant(one), { value: valueText(one.value), loc: one.loc }]),
+    ...config.replacements.map((one): Entry => [constant(one), { value: one.by, hash: hashOf(loaded, one.by), loc: one.loc }]),
+    ...module.variables.map(({ name, loc }): Entry => [`VARIABLE ${name}`, { hash: '', loc }]),
+    ['ASSUME', { hash: assumed && cached(loaded, 'ASSUME', () => fingerprintOf(module.assumes).hash), loc: assumed?.body.loc }],
     ['CHECK_DEADLOCK', { value: config.checkDeadlock === false ? 'FALSE' : 'TRUE' }],
-    ['fairness', { hash: body && cached(loaded, `fairness ${specification?.name}`, () => fairnessOf(body)) }],
+    ['fairness', { hash: body && cached(loaded, `fairness ${specification?.name}`, () => fairnessOf(body)), loc: body?.loc }],
   ];
 }
 
@@ -150,7 +164,7 @@ export function changedChecks(before: Checks, after: Checks): readonly CheckChan
 function differences(before: ModelChecks['settings'], after: ModelChecks['settings']): readonly Omit<CheckChange, 'models'>[] {
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((subject) => {
     const [old, now] = [before.get(subject), after.get(subject)];
-    if (JSON.stringify(old) === JSON.stringify(now)) return [];
+    if (old?.value === now?.value && old?.hash === now?.hash && before.has(subject) === after.has(subject)) return [];
     const change = old === undefined ? 'added' : now === undefined ? 'removed' : 'changed';
     const mayWeaken = change !== 'added' || !/^(model|INVARIANT|PROPERTY|POSTCONDITION|ASSUME)\b/.test(subject);
     return [{ subject, change, before: old?.value ?? null, after: now?.value ?? null, mayWeaken }];

@@ -2,6 +2,7 @@
 import { realpathSync, rmSync } from 'node:fs';
 import { posix } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
+import { commitOf, FETCH_ALL } from '../../mutation/index-node.ts';
 import { git } from '../../support/index-node.ts';
 
 /** The two versions to compare. */
@@ -45,8 +46,8 @@ export class Repository {
   range(text: string | undefined): Range {
     const [from = '', to = ''] = (text ?? '').split(/\.{2,3}/);
     const name = from === '' ? this.mainBranch() : from;
-    const head = to === '' ? undefined : this.commit(to);
-    const base = this.git('merge-base', this.commit(name), head ?? 'HEAD').trim();
+    const head = to === '' ? undefined : commitOf(this.root, to);
+    const base = this.mergeBase(name, to === '' ? 'HEAD' : to);
     return {
       base,
       head,
@@ -54,15 +55,24 @@ export class Repository {
     };
   }
 
-  private commit(revision: string): string {
-    // `--end-of-options` keeps a name that starts with a dash from being read as an option.
-    return this.git('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
+  /** @throws TlaError `usage` if there is no merge base, or if the missing part of a shallow history could contain a later one */
+  private mergeBase(name: string, head: string): string {
+    const tips = [commitOf(this.root, name), commitOf(this.root, head)];
+    const base = orUndefined(() => this.git('merge-base', ...tips).trim());
+    const isShallow = this.git('rev-parse', '--is-shallow-repository').trim() === 'true';
+    if (base === undefined && !isShallow) throw usageError(`${name} and ${head} have no common ancestor`);
+    // Where a shallow history is cut off, a commit seems to have no parents.
+    const isCutAbove = (commit: string): boolean => this.git('rev-list', '--max-parents=0', ...tips, `^${commit}`) !== '';
+    if (base === undefined || (isShallow && !tips.includes(base) && isCutAbove(base)))
+      throw usageError(`This checkout is too shallow to show where ${head} diverged from ${name}. ${FETCH_ALL}`);
+    return base;
   }
 
   private mainBranch(): string {
     const known = ['origin/HEAD', 'origin/main', 'origin/master', 'main', 'master'];
-    const found = known.find((name) => orUndefined(() => this.commit(name)) !== undefined);
-    if (found === undefined) throw usageError(`There is no branch ${known.slice(1).join(', ')} here: name the revision to compare with`);
+    const found = known.find((name) => orUndefined(() => commitOf(this.root, name)) !== undefined);
+    if (found === undefined)
+      throw usageError(`There is no branch ${known.slice(1).join(', ')} here: name the revision to compare with. ${FETCH_ALL}`);
     return found;
   }
 

@@ -2,16 +2,17 @@
 
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { titleOf } from '../../runner/index.ts';
-import { BINDING_FILES, isChild } from '../../runner/index-node.ts';
-import type { CheckChange } from './checks-node.ts';
+import { BINDING_FILES, isChild, type Place } from '../../runner/index-node.ts';
+import { pathIn } from '../../support/index-node.ts';
+import { type CheckChange, isOfBinding } from './checks-node.ts';
 import { compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './model-node.ts';
 import { NO_SLIPS, type Slip, type SlipOptions, type Slips, slipsOf } from './mutants-node.ts';
 import { type Apart, apartOf, type Counterpart, type Side } from './places-node.ts';
-import { type Plan, type PlanOptions, planned } from './plan-node.ts';
+import { type Plan, type PlanOptions, planned, type Ready } from './plan-node.ts';
 import { Repository } from './repository-node.ts';
 
 export interface Review {
@@ -30,6 +31,8 @@ export interface Review {
   readonly apart: readonly Apart[];
   /** Notes about the parts of the review that had to be skipped. */
   readonly notes: readonly string[];
+  /** Locates a check or a definition of a model. Without either, it returns the model's configuration. */
+  placeOf(model: string, subject?: string): Place;
   readonly command: string;
   /** The URL of the hosted explorer, if there is one. */
   readonly explorer: string | undefined;
@@ -139,10 +142,22 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
       moreSlips: others,
       apart: apartIn(plan, models),
       notes,
+      placeOf: (name, subject = '') => placeIn(repository, plan.after, name, subject),
     };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+function placeIn(repository: Repository, { checks, entry, loaded, snapshot }: Ready, model: string, subject: string): Place {
+  const found = checks.get(model);
+  if (found === undefined || isOfBinding(subject)) return { file: repository.fromHere(entry) };
+  const loc = found.settings.get(subject)?.loc ?? found.module.lookup(subject)?.loc;
+  const inRepository = (path: string): string | undefined => pathIn(snapshot.root, resolve(loaded.home, path));
+  // A definition may come from a library outside the repository.
+  const file = loc && inRepository(loc.source.path);
+  if (loc !== undefined && file !== undefined) return { file: repository.fromHere(file), line: loc.line };
+  return { file: repository.fromHere(inRepository(found.config) ?? entry) };
 }
 
 /** Tries mutants in the changed lines, unless the code already differs from the specification, in which case every mutant would seem caught. */

@@ -46,6 +46,16 @@ it.each([
   },
 );
 
+it("a finding of simulate points to the user's state machine, or else to the protocol's specification", async () => {
+  folder.write({ 'dice.mjs': 'export const machine = { initial: 0, apply: () => ({ state: Math.random() }) }, command = () => 1;' });
+  const fileOf = async (...more: readonly string[]): Promise<string> => {
+    await folder.run([...SHORT, ...more, '--reporter', 'sarif=out.sarif']);
+    return JSON.parse(folder.read('out.sarif')).runs[0].results[0].locations[0].physicalLocation.artifactLocation.uri;
+  };
+  expect(await fileOf('--machine', 'dice.mjs')).toBe('dice.mjs');
+  expect(await fileOf('--require-coverage')).toMatch(/spec\/[\w-]+\/Trace\w+\.tla$/);
+});
+
 it('simulate reports a missing export in the --machine file', async () => {
   folder.write({ 'half.mjs': 'export const machine = { initial: 0, apply: (state) => ({ state }) };' });
   expect(await folder.run([...SHORT, '--machine', 'half.mjs'])).toMatchObject({

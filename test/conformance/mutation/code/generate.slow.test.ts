@@ -123,7 +123,7 @@ describe('changedLines', () => {
     expect(changed('a b.ts', 1, 3)).toBe(true);
     expect(changed('new.ts', 1, 1)).toBe(true);
     expect(changed('same.ts', 1, 1)).toBe(false);
-    expect(() => changedLines(folder.path, '--output=x')).toThrow('git cannot list the changes since --output=x');
+    expect(() => changedLines(folder.path, '--output=x')).toThrow('There is no revision --output=x');
   });
 });
 
