@@ -1,5 +1,6 @@
 /** Asks the reference interpreter about the states of a compiled model, and keeps a record of what it could not answer. */
 import { formatLoc, isStackOverflow } from '../common/errors.ts';
+import { prefixOf } from '../common/source-text.ts';
 import { Interpreter } from '../reference/interpreter.ts';
 import type { State, Step } from '../reference/names.ts';
 import { attempt, giveUp, NoValue, OutOfReach, type Reading, sequence, Universe, type Value } from '../reference/values.ts';
@@ -96,7 +97,7 @@ export class Opinion {
   }
 
   disagree({ name, x }: Named, compiled: string, interpreted: string | NoValue, { now, next }: Step): never {
-    const cut = (text: string): string => (text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)} ...` : text);
+    const cut = (text: string): string => (text.length > MAX_TEXT ? `${prefixOf(text, MAX_TEXT)} ...` : text);
     const lines = (state: State, prime: string): readonly string[] =>
       state === undefined ? [] : [...lines(state.rest, prime), `  ${state.variable.name}${prime} = ${cut(this.text(state.value))}`];
     const report = [

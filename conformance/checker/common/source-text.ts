@@ -18,6 +18,11 @@ export function codeOf({ source, line, col, endLine, endCol }: Loc): string {
   return withoutComments(region.join('\n'));
 }
 
+/** The start of a string, up to `length` code units. It never ends with half of a surrogate pair, which strict JSON parsers reject. */
+export function prefixOf(text: string, length: number): string {
+  return text.slice(0, length).replace(/[\ud800-\udbff]$/, '');
+}
+
 /** Comments nest, and a string may contain the marks of a comment. */
 function withoutComments(text: string): string {
   const [inCode, inComment] = [/"(?:[^"\\\n]|\\.)*"|\\\*[^\n]*|\(\*|./sy, /\(\*|\*\)|./sy];

@@ -2,7 +2,7 @@
 
 import { nth } from '../common/cast.ts';
 import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
-import { writtenText } from '../common/source-text.ts';
+import { prefixOf, writtenText } from '../common/source-text.ts';
 import { Analysis } from '../compile/analysis/analysis.ts';
 import type { Budget } from '../compile/generator/gen.ts';
 import { setOf } from '../compile/natives/support.ts';
@@ -277,7 +277,7 @@ function operator(name: string, params: readonly ParamSym[], body: X, captures: 
 /** The text of a place, without comments, on one line. */
 export function textAt(loc: Loc, max: number = MAX_TEXT): string {
   const text = writtenText(loc);
-  return text.length > max ? `${text.slice(0, max - 3)}...` : text;
+  return text.length > max ? `${prefixOf(text, max - 3)}...` : text;
 }
 
 /** The part of a value that keeps it out of a set. For a function and [P -> S], that is an entry outside S. */

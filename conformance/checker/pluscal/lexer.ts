@@ -1,4 +1,5 @@
 /** The lexer of PlusCal. It has the tokens of TLA+ plus `;`, and treats statement keywords as names. */
+import { prefixOf } from '../common/source-text.ts';
 import { symbolAt } from '../syntax/operators.ts';
 import { Mistake } from './mistake.ts';
 
@@ -116,7 +117,7 @@ export class Lexer {
     const symbol = symbolAt(text, at)?.text.replace(/^::$/, ':');
     if (symbol !== undefined && (named === undefined || named === symbol) && !/^(-{3}|={3})/.test(text.slice(at, at + 3)))
       return ['symbol', symbol];
-    throw new Mistake(`Nothing in an algorithm begins with ${JSON.stringify(text.slice(at, at + 3).trim())}`, {
+    throw new Mistake(`Nothing in an algorithm begins with ${JSON.stringify(prefixOf(text.slice(at), 3).trim())}`, {
       line: this.line + 1,
       col: at + 1,
     });

@@ -52,9 +52,9 @@ export function cfgTokens(source: Source): readonly CfgToken[] {
       continue;
     }
     const token = lexemeAt(text, at);
-    if (token === undefined || token.kind === 'string')
-      refuseInvalidBytes(token?.text ?? String.fromCodePoint(text.codePointAt(at) ?? 0), 'config', placeOf(at, at + 1));
-    if (token === undefined) return fail(placeOf(at, at + 1), `${text.charAt(at)} does not begin a token`);
+    const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
+    if (token === undefined || token.kind === 'string') refuseInvalidBytes(token?.text ?? character, 'config', placeOf(at, at + 1));
+    if (token === undefined) return fail(placeOf(at, at + character.length), `${character} does not begin a token`);
     if (token.kind !== 'blank') tokens.push({ kind: token.kind, text: token.text, loc: placeOf(at, at + token.text.length) });
     at += token.text.length;
   }

@@ -58,7 +58,7 @@ const escapes: ReadonlyMap<string, string> = new Map([
 function valueOfString(r: Reader, token: Token): string {
   return written(r, token)
     .slice(1, -1)
-    .replace(/\\(.)/gs, (sequence, letter: string, offset: number) => {
+    .replace(/\\(.)/gsu, (sequence, letter: string, offset: number) => {
       const decoded = escapes.get(letter);
       if (decoded !== undefined) return decoded;
       const place = { ...spanOf(r, token, token), col: token.col + 1 + offset, endCol: token.col + 1 + offset + sequence.length };

@@ -44,9 +44,9 @@ export function sumOf<T>(items: readonly T[], value: (item: T) => number): numbe
   return items.reduce((sum, item) => sum + value(item), 0);
 }
 
-/** Cuts a string to `length` characters, the last three of which are dots. */
+/** Cuts a string to `length` characters, the last three of which are dots. It never splits a surrogate pair. */
 export function truncate(text: string, length: number): string {
-  return text.length > length ? `${text.slice(0, length - 3)}...` : text;
+  return text.length > length ? `${text.slice(0, length - 3).replace(/[\ud800-\udbff]$/, '')}...` : text;
 }
 
 /** Pads the cells of a table, and returns its lines. */

@@ -128,6 +128,7 @@ describe('configuration errors', () => {
     ['CONSTANT N <-', 'config 1:14 the name of a definition is expected after <-, not the end of the file'],
     ['CONSTANT N <-[M Op', 'config 1:17 ] is expected here, not Op'],
     ['CONSTANT (* open', 'config 1:10 this comment is never closed'],
+    ['CONSTANT N = 😀', 'config 1:14 😀 does not begin a token'],
     ['CONSTANT N = "open', 'config 1:14 " does not begin a token'],
     ['CONSTANT F() = 2', 'config 1:12 a value (a number, a string, TRUE, FALSE, a model value or a set) is expected here, not )'],
   ])('the .cfg parser reports the location and cause of the error in the invalid configuration %s', (text, error) => {
