@@ -130,6 +130,12 @@ class Guarded implements Scratch {
   }
 
   async run(command: Command, { limits = {}, onLine, interrupted }: RunOptions = {}): Promise<Ended> {
+    if (/\.(bat|cmd)$/i.test(command.program))
+      throw new CannotStart(
+        command.program,
+        'EINVAL',
+        'a batch file needs cmd.exe, which would interpret its arguments. Use WSL 2 or a container',
+      );
     const started = performance.now();
     const output = Promise.all([this.read('stdout', limits, onLine), this.read('stderr', limits, onLine)]);
     const { program, args, cwd = this.folder, env = {} } = command;

@@ -37,6 +37,10 @@ describe('a program', () => {
     await expect(runProgram({ program: fileURLToPath(import.meta.url), args: [] })).rejects.toThrow(CannotStart);
   });
 
+  it('the process runner refuses a Windows batch file, because only a shell could start it', async () => {
+    await expect(runProgram({ program: 'apalache-mc.bat', args: [] })).rejects.toThrow(/apalache-mc.bat cannot be started: .*WSL 2/);
+  });
+
   it('the process runner stops a program at its time limit', async () => {
     expect(await runProgram(node(FOREVER), { limits: { seconds: 0.3 } })).toMatchObject({ exit: undefined, cut: 'time limit' });
   });
