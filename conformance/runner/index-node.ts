@@ -88,6 +88,7 @@ export {
   problemFinding,
   problemsOf,
   type Report,
+  type RuleExhibit,
   type Run,
   seeText,
   type TraceStep,

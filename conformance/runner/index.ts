@@ -99,6 +99,7 @@ export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type Tr
 export { failureText } from './replay/text.ts';
 export { actionText } from './report/action.ts';
 export { codePlace, type SourceReader, sourceProblem } from './report/code-place.ts';
+export { definitionsIn } from './report/definitions.ts';
 export { type Difference, differences, messageText, stateDifferences } from './report/diff.ts';
 export { type Changes, changesOf, type DivergenceDocument, divergenceDocument, type StateValues } from './report/documents.ts';
 export { type Arrow, type Moment, type SpaceTime, type SpaceTimeStep, spaceTime } from './report/space-time.ts';

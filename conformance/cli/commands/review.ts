@@ -102,10 +102,15 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
   const { watcher, end } = progressOf(io);
   const result = await runReview(request, watcher).finally(end);
   const found: Review = { ...result, command: shellLine(host.argv), explorer, seconds: elapsed() };
-  io.out(flags.json === true ? `${JSON.stringify(reviewDocument(found))}\n` : reviewText(found, colorsFor(io.colors)));
+  io.out(flags.json === true ? `${JSON.stringify(reviewDocument(found), wellFormed)}\n` : reviewText(found, colorsFor(io.colors)));
   host.report(reviewReport(found, flags.exitCode === true));
   if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
   return flags.exitCode === true ? CODES[verdictOf(found)] : EXIT.ok;
+}
+
+/** Source lines may contain bytes that are not UTF-8. They are read as lone surrogates, which strict JSON parsers reject. */
+function wellFormed(_: string, value: unknown): unknown {
+  return typeof value === 'string' ? value.replace(/\p{Surrogate}/gu, '\ufffd') : value;
 }
 
 /** Shows the progress of a review on stderr. */

@@ -10,14 +10,25 @@ import {
   type Place,
   problemFinding,
   type Report,
+  type RuleExhibit,
   seeMarkdown,
   seeText,
 } from '../../runner/index-node.ts';
-import { counted, duration, groupBy, htmlLine, joinBlocks, markdownBlock, markdownCode, markdownText, sumOf } from '../../support/index.ts';
+import {
+  counted,
+  duration,
+  groupBy,
+  htmlLine,
+  joinBlocks,
+  markdownBlock,
+  markdownCode,
+  markdownText,
+  sumOf,
+  truncate,
+} from '../../support/index.ts';
 import {
   type ActionChange,
   type CheckChange,
-  type Counterpart,
   changesOf,
   type ModelChange,
   type ModelReview,
@@ -26,6 +37,7 @@ import {
   type StepOutcome,
   verdictOf,
 } from '../../workflows/index.ts';
+import { ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
   appeared: 'is possible where it was not before',
@@ -40,11 +52,14 @@ const LINES = 6;
 
 export function reviewText(review: Review, colors: Colors): string {
   const changes = changesOf(review);
+  const failures = failuresOf(review);
+  const { ofChanges, ofDifference, others } = rulesOf(review, changes.slice(0, IN_FULL));
+  const lines = (rules: readonly RuleExhibit[] = []): readonly string[] => rules.flatMap((rule) => ruleText(rule, colors));
   const parts = [
-    ...changes.map((change, i) => (i < IN_FULL ? changeText(review, change, colors) : headline(change, colors))),
-    ...failuresOf(review).map((failure) => failureText(failure, linkOf(review, failure), colors)),
+    ...changes.map((change, i) => (i < IN_FULL ? changeText(review, change, colors, lines(ofChanges[i])) : headline(change, colors))),
+    ...failures.map((failure, i) => failureText(failure, linkOf(review, failure), colors, lines(i === 0 ? ofDifference : []))),
     titled('Changed checks', review.checks.map(checkText), colors),
-    titled('Changed definitions', counterpartLines(review, colors), colors),
+    titled('Changed definitions', [...lines(others.slice(0, LISTED)), ...more(others.length - LISTED)], colors),
     titled('Mutants of the changed lines', slipLines(review), colors),
     titled('Features that no model combines', apartLines(review), colors),
     besidesText(review),
@@ -61,7 +76,7 @@ function headline({ action, kind, sides, refuted }: ActionChange, colors: Colors
   return `${colors.bold(`${action} ${KINDS[kind]}`)}, ${who}${said}`;
 }
 
-function changeText(review: Review, change: ActionChange, colors: Colors): string {
+function changeText(review: Review, change: ActionChange, colors: Colors, rules: readonly string[] = []): string {
   const { models, model, steps, example } = change;
   const { path, step, before, after } = example;
   const others = models.length === 1 ? '' : ` and ${counted(models.length - 1, 'other model')}`;
@@ -75,8 +90,7 @@ function changeText(review: Review, change: ActionChange, colors: Colors): strin
     ]),
     `  ${colors.cyan(step)}`,
     ...outcome.map((line) => `    ${line.startsWith('-') ? colors.red(line) : colors.green(line)}`),
-    ...placesOf(review, change.action).map((line) => `  ${line}`),
-    ...seeText(linkOf(review, change)).map((line) => `  ${line}`),
+    ...[...seeText(linkOf(review, change)), ...rules].map((line) => `  ${line}`),
   ].join('\n');
 }
 
@@ -91,17 +105,6 @@ function shown(mark: string, when: string, own: StepOutcome, other: StepOutcome)
 
 function cut(lines: readonly string[]): readonly string[] {
   return lines.length <= LINES ? lines : [...lines.slice(0, LINES - 1), `and ${lines.length - LINES + 1} more`];
-}
-
-function placesOf({ counterparts }: Review, action: string): readonly string[] {
-  const found = counterparts.find(({ name }) => name === action);
-  return found === undefined ? [] : [sidesText(found)];
-}
-
-function sidesText({ code, specification }: Pick<Counterpart, 'code' | 'specification'>): string {
-  const text = (what: string, side: Side | undefined): readonly string[] =>
-    side === undefined ? [] : [`${what}: ${side.file}:${side.line} (${side.change})`];
-  return [...text('code', code), ...text('specification', specification)].join(', ');
 }
 
 /** The URL or command that opens a finding in the explorer. */
@@ -145,9 +148,9 @@ function failuresOf(review: Review): readonly Failure[] {
   return [...differences(review), ...violations(review)];
 }
 
-function failureText({ title, model, path }: Failure, link: string | undefined, colors: Colors): string {
+function failureText({ title, model, path }: Failure, link: string | undefined, colors: Colors, rules: readonly string[] = []): string {
   const steps = path.map((label, i) => `${String(i + 1).padStart(3)}  ${label}`);
-  const lines = [`In ${model}, after ${counted(path.length, 'step')}:`, ...steps, ...seeText(link)];
+  const lines = [`In ${model}, after ${counted(path.length, 'step')}:`, ...steps, ...seeText(link), ...rules];
   return [colors.red(title), ...lines.map((line) => `  ${line}`)].join('\n');
 }
 
@@ -167,28 +170,6 @@ function titled(title: string, lines: readonly string[], colors: Colors): string
 
 /** The maximum number of entries in a list. */
 const LISTED = 12;
-
-function counterpartLines({ counterparts }: Review, colors: Colors): readonly string[] {
-  const lines = counterparts.slice(0, LISTED).flatMap((one) => [
-    `${one.name}  ${colors.dim(sidesText(one))}${isAlone(one) ? ': only one side changed' : ''}${users(one)}`,
-    ...(one.source === undefined ? [] : [`    ${one.source}`]),
-    ...one.rules.map((rule) => `    ${rule}`),
-    // If only one side changed, the reviewer needs the definition to compare with.
-    ...(isAlone(one) ? cut(one.definition) : []).map((line) => colors.dim(`    ${line}`)),
-  ]);
-  return [...lines, ...more(counterparts.length - LISTED)];
-}
-
-function users({ usedBy }: Counterpart): string {
-  return usedBy.length === 0
-    ? ''
-    : `: used by ${usedBy.slice(0, 3).join(', ')}${usedBy.length > 3 ? ` and ${usedBy.length - 3} others` : ''}`;
-}
-
-/** Whether both sides exist, but only one of them changed. */
-function isAlone({ code, specification }: Counterpart): boolean {
-  return code !== undefined && specification !== undefined && (code.change === 'unchanged') !== (specification.change === 'unchanged');
-}
 
 function more(count: number): readonly string[] {
   return count > 0 ? [`and ${count} more`] : [];
@@ -284,6 +265,7 @@ function outcomeText(review: Review, colors: Colors): string {
     case 'violated':
       return `${colors.red('VIOLATED')} ${actions(review)}${changesOf(review).length === 0 ? '' : ', in both code and specification'}.${broken(review)}`;
     case 'incomplete':
+      if (compared.length === 0) return `${colors.yellow('INCOMPLETE')} Nothing was compared: ${models[0]?.unread}.`;
       return `${colors.yellow('INCOMPLETE')} No change was found in the explored part of the models: ${extent}.`;
   }
 }
@@ -304,48 +286,48 @@ const MARK = '<!-- lockstep review -->';
 /** The review as a comment for a pull request. */
 export function reviewMarkdown(review: Review): string {
   const plain = colorsFor(false);
-  const told = changesOf(review).map((change, i) => {
+  const changes = changesOf(review);
+  const { ofChanges, ofDifference, others } = rulesOf(review, changes);
+  const told = changes.map((change, i) => {
     const link = linkOf(review, change);
     const text = changeText(review, { ...change, link: undefined }, plain);
-    return details(
-      headline(change, plain),
-      `${link === undefined ? '' : `${seeMarkdown(link)}\n\n`}${markdownBlock(text.split('\n').slice(1).join('\n'))}`,
-      i === 0,
-    );
+    const example = [...(link === undefined ? [] : [seeMarkdown(link)]), markdownBlock(text.split('\n').slice(1).join('\n'))];
+    return details(headline(change, plain), [...example, ...(ofChanges[i] ?? []).map(ruleMarkdown)].join('\n\n'), i === 0);
   });
-  const rows = review.counterparts.map(({ name, code, specification, source, rules }) => {
-    const sides = [code, specification].map((side) => (side === undefined ? '' : `${side.file}:${side.line}, ${side.change}`));
-    return `| ${[name, ...sides, [source ?? '', ...rules].filter((text) => text !== '').join('; ')].map(markdownText).join(' | ')} |`;
-  });
-  const table = ['| function | code | specification | source |', '|---|---|---|---|', ...rows].join('\n');
+  const definitions = [...others.slice(0, LISTED).map(ruleMarkdown), ...more(others.length - LISTED)].join('\n\n');
   const list = (lines: readonly string[]): string => lines.map((line) => `- ${markdownText(line)}`).join('\n');
   const parts = [
-    MARK,
-    `### ${markdownText(claim(review))}`,
     ...(review.checks.length === 0 ? [] : [details('Changed checks', list(review.checks.map(checkText)), true)]),
     ...told,
     ...failuresOf(review).flatMap((failure) => {
       const link = linkOf(review, failure);
       return [markdownBlock(failureText(failure, undefined, plain)), ...(link === undefined ? [] : [seeMarkdown(link)])];
     }),
-    ...(rows.length === 0 ? [] : [details('Changed definitions', table, false)]),
+    ...ofDifference.map(ruleMarkdown),
+    ...(others.length === 0 ? [] : [details('Changed definitions', definitions, changes.length === 0)]),
     ...(review.slips.length === 0 ? [] : [details('Mutants of the changed lines', list(slipLines(review)), false)]),
     ...(review.apart.length === 0 ? [] : [details('Features that no model combines', list(apartLines(review)), false)]),
     ...[besidesText(review), ...review.notes, ...unread(review)].filter((text) => text !== '').map(markdownText),
     markdownCode(review.command),
   ];
-  return `${shortened(parts).join('\n\n')}\n`;
+  const head = `${MARK}\n\n### ${markdownText(truncate(claim(review), HEADING))}`;
+  return `${[head, ...shortened(parts, COMMENT - head.length)].join('\n\n')}\n`;
 }
 
 /** The maximum length of the comment. GitHub allows 65,536 characters. */
 const COMMENT = 60_000;
+const HEADING = 2_000;
 
-function shortened(parts: readonly string[]): readonly string[] {
+/** Drops the longest parts until the others fit, so that the short warnings at the end remain. */
+function shortened(parts: readonly string[], room: number): readonly string[] {
   let length = 0;
-  const kept = parts.filter((part) => {
-    length += part.length + 2;
-    return length <= COMMENT;
-  });
+  const fitting = [...parts.entries()]
+    .sort(([, a], [, b]) => a.length - b.length)
+    .filter(([, part]) => {
+      length += part.length + 2;
+      return length <= room;
+    });
+  const kept = fitting.sort(([a], [b]) => a - b).map(([, part]) => part);
   return kept.length === parts.length ? parts : [...kept, 'This comment is cut off. The HTML report contains the rest.'];
 }
 
@@ -361,7 +343,10 @@ export function reviewDocument(review: Review): unknown {
     verdict: verdictOf(review),
     before: names[0],
     after: names[1],
-    changes: changesOf(review).map(({ example: { way: _, ...example }, ...change }) => linked({ ...change, ...example })),
+    changes: changesOf(review).map(({ example: { way: _, ...example }, ...change }) => ({
+      ...linked({ ...change, ...example }),
+      counterparts: review.counterpartsFor(change.model, change.action),
+    })),
     models: models.map((model) => ({
       name: model.name,
       states: model.states,
@@ -396,7 +381,7 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
   const verdict = isFailure ? 'failed' : 'noted';
   const findings = changesOf(review).map((change): Finding => {
     const { action, model, refuted, example } = change;
-    const found = review.counterparts.find(({ name }) => name === action);
+    const [found] = review.counterpartsFor(model, action);
     const place = (side: Side | undefined, role: string): readonly Place[] =>
       side === undefined ? [] : [{ file: side.file, line: side.line, role }];
     const places = [...place(found?.code, 'code'), ...place(found?.specification, 'specification')];
@@ -445,8 +430,10 @@ function only(review: Review, model: ModelReview): Review {
 }
 
 function exhibitsOf(review: Review): Exhibits {
+  const { ofChanges, ofDifference, others } = rulesOf(review, changesOf(review));
   return {
     ...NO_EXHIBITS,
+    rules: [...ofChanges.flat(), ...ofDifference, ...others].filter(({ sides }) => sides.length > 0),
     models: review.models.map((model) => {
       const { name, binding, states, transitions, depth, seconds } = model;
       const verdict = verdictOf(only(review, model));

@@ -190,7 +190,16 @@ interface WayExhibit {
   readonly way: SpaceTime;
 }
 
+/** A definition of the specification beside its code. */
+export interface RuleExhibit {
+  readonly title: string;
+  readonly notes: readonly string[];
+  /** Each line starts with `-`, `+` or a space. */
+  readonly sides: readonly { readonly caption: string; readonly lines: readonly string[] }[];
+}
+
 export interface Exhibits {
+  readonly rules?: readonly RuleExhibit[];
   readonly models: readonly ModelExhibit[];
   readonly coverage: readonly ProtocolCoverage[];
   readonly actions: readonly ActionsExhibit[];

@@ -41,7 +41,7 @@ ${css}</style>
 <pre tabindex="0">${run.command}</pre>
 </header>
 <main>
-${problems(run, exhibits)}${bounds(exhibits)}${exhibits.mutants.length > 0 ? scoreboard(exhibits.mutants) : NOTHING}${coverage(exhibits)}${plots(exhibits)}${checks(run)}</main>
+${rules(exhibits)}${problems(run, exhibits)}${bounds(exhibits)}${exhibits.mutants.length > 0 ? scoreboard(exhibits.mutants) : NOTHING}${coverage(exhibits)}${plots(exhibits)}${checks(run)}</main>
 <footer><p class="quiet">lockstep ${run.version}, exit code ${run.exitCode}</p></footer>
 </body>
 </html>
@@ -87,6 +87,22 @@ ${see(problem.explorer)}${report(stripVTControlCharacters(problem.details))}`,
     .map(({ title, way }) => html`<h3>The path there: ${title}</h3>${diagram(way)}`);
   const isNoted = problemsOf(run).every((p) => p.isNoted);
   return section(isNoted ? 'Worth a look' : 'What went wrong', [...found, ...drawn]);
+}
+
+/** The section that shows each rule of the specification beside its code. */
+function rules({ rules: all = [] }: Exhibits): Html {
+  const marked = (line: string): Html => {
+    if (line.startsWith('+')) return html`<ins>${line}</ins>\n`;
+    return line.startsWith('-') ? html`<del>${line}</del>\n` : html`${line}\n`;
+  };
+  const shown = all.map(({ title, notes, sides }) => {
+    const figures = sides.map(
+      ({ caption, lines }) =>
+        html`<figure><figcaption>${caption}</figcaption>${lines.length === 0 ? NOTHING : html`<pre tabindex="0">${lines.map(marked)}</pre>`}</figure>`,
+    );
+    return html`<h3>${title}</h3>${notes.map((note) => html`<p class="quiet">${note}</p>`)}<div class="beside">${figures}</div>\n`;
+  });
+  return section('Rules and their code', shown);
 }
 
 /** The table of models and their bounds. */

@@ -99,9 +99,9 @@ export function markdownCode(text: string): string {
   return fence.length === 1 ? `${fence}${shown}${fence}` : `${fence} ${shown} ${fence}`;
 }
 
-export function markdownBlock(text: string): string {
+export function markdownBlock(text: string, language: 'text' | 'diff' = 'text'): string {
   const fence = fenceFor(text, '~', 3);
-  return `${fence}text\n${terminalText(text)}\n${fence}`;
+  return `${fence}${language}\n${terminalText(text)}\n${fence}`;
 }
 
 export function markdownLink(label: string, url: string): string {

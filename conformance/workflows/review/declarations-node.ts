@@ -10,7 +10,9 @@ import {
   type Node,
   type SourceFile,
 } from '../../mutation/index-node.ts';
+import { definitionsIn } from '../../runner/index.ts';
 import { groupBy } from '../../support/index.ts';
+import { excerptOf, indentOf } from './excerpts.ts';
 import type { Version } from './versions-node.ts';
 
 /** A top-level function, class or variable. */
@@ -22,6 +24,8 @@ export interface Declaration {
   readonly endLine: number;
   /** The code without comments, types and whitespace. Only a change to this can change behaviour. */
   readonly meaning: string;
+  /** The lines to show. */
+  readonly text: readonly string[];
   /** The meaning of the `match` arms, by the `type` that they match. The key `''` has the rest of the declaration. */
   readonly arms: ReadonlyMap<string, string>;
   /** The comment above the declaration. */
@@ -119,13 +123,40 @@ export function changedArms(before: Declaration, after: Declaration): readonly s
 function merged(parts: readonly Declaration[]): Declaration {
   const [first] = parts;
   if (first === undefined) throw new Error('internal: there is no declaration to merge');
-  return { ...first, meaning: parts.map(({ meaning }) => meaning).join('\n') };
+  return { ...first, meaning: parts.map(({ meaning }) => meaning).join('\n'), text: parts.flatMap(({ text }) => text) };
 }
 
 /** Treats a whole module as one declaration. */
 function whole(file: string, text: string): Module {
-  const declaration = { file, name: file, line: 1, endLine: text.split('\n').length, meaning: text, arms: new Map(), comment: '' };
+  const lines = text.split('\n');
+  const declaration = {
+    file,
+    name: file,
+    line: 1,
+    endLine: lines.length,
+    meaning: text,
+    text: excerptOf(lines),
+    arms: new Map(),
+    comment: '',
+  };
   return { declarations: new Map([[file, declaration]]), needs: new Map([['', [{ file, name: file }]]]), reexports: new Map(), whole: [] };
+}
+
+/** The functions of a file that the compiler does not read, such as a Go file. A function ends where its indentation does. */
+export function functionsIn(file: string, source: string): readonly Declaration[] {
+  const lines = source.split('\n');
+  const functions = definitionsIn(source, file).filter(({ isFunction }) => isFunction);
+  return functions.map(({ name, owner, start }) => {
+    const line = source.slice(0, start).split('\n').length;
+    const depth = indentOf(lines[line - 1] ?? '');
+    const isInside = (one: string): boolean =>
+      one.trim() === '' || indentOf(one) > depth || (indentOf(one) === depth && /^\s*([{})\]]|where\b)/.test(one));
+    const next = lines.findIndex((one, i) => i >= line && !isInside(one));
+    const endLine = next < 0 ? lines.length : next;
+    const text = excerptOf(lines.slice(line - 1, endLine));
+    const meaning = text.filter((one) => !/^\s*(\/\/|# )/.test(one)).join('\n');
+    return { file, name: owner === undefined ? name : `${owner}.${name}`, line, endLine, meaning, text, arms: new Map(), comment: '' };
+  });
 }
 
 /** Collects the declarations, imports and exports of one module. */
@@ -180,7 +211,8 @@ class Reader {
     const value = (ts.isVariableDeclaration(node) ? node.initializer : undefined) ?? node;
     this.nodes.set(name, [node]);
     if (!ts.isClassLike(value)) return void this.declarations.set(name, declaration);
-    const head = { ...declaration, meaning: (value.heritageClauses ?? []).map((clause) => this.wordsOf(clause)).join(' ') };
+    const meaning = (value.heritageClauses ?? []).map((clause) => this.wordsOf(clause)).join(' ');
+    const head = { ...declaration, meaning, text: declaration.text.slice(0, 1) };
     // A getter and its setter share a name, and so do the overloads of a method.
     const parts = value.members.filter((member) => !ts.isSemicolonClassElement(member));
     const all = parts.map((member) => this.described(`${name}.${memberName(member)}`, member, member));
@@ -193,7 +225,9 @@ class Reader {
     const lineOf = (position: number): number => file.getLineAndCharacterOfPosition(position).line + 1;
     const [line, endLine] = [lineOf(statement.getStart(file)), lineOf(statement.end)];
     const comment = file.text.slice(statement.pos, statement.getStart(file)).trim();
-    return { file: this.path, name, line, endLine, ...this.meaningOf(node), comment };
+    const indent = /^[ \t]*/.exec(file.text.slice(file.getPositionOfLineAndCharacter(line - 1, 0)))?.[0] ?? '';
+    const text = excerptOf(`${indent}${statement.getText(file)}`.split('\n'));
+    return { file: this.path, name, line, endLine, ...this.meaningOf(node), text, comment };
   }
 
   /** Returns the names that a variable or a destructuring pattern binds. */

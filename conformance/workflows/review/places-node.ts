@@ -5,6 +5,7 @@ import { dirname, join, posix } from 'node:path';
 import {
   type CfgValue,
   type Config,
+  codeOf,
   forEachChild,
   loadModule,
   type OpSym,
@@ -16,8 +17,10 @@ import { definitionPlace } from '../../explorer/index.ts';
 import type { Changed } from '../../mutation/index-node.ts';
 import { type AnyBinding, calledDefinitions, titleOf } from '../../runner/index.ts';
 import { findSpec } from '../../runner/index-node.ts';
+import { groupBy } from '../../support/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
+import { diffOf, excerptOf } from './excerpts.ts';
 import type { ModelReview } from './model-node.ts';
 
 /** The function or the definition in a counterpart. */
@@ -26,9 +29,11 @@ export interface Side {
   readonly file: string;
   readonly line: number;
   readonly change: 'changed' | 'added' | 'removed' | 'unchanged';
+  /** The source, in which `-` marks a removed line and `+` an added line. */
+  readonly lines: readonly string[];
 }
 
-/** A function and the definition with the same name. At least one of them has changed. */
+/** A definition of the specification, and the function that implements it. */
 export interface Counterpart {
   readonly name: string;
   readonly code: Side | undefined;
@@ -45,6 +50,7 @@ export interface Counterpart {
 
 /** A declaration or definition in one version. `meaning` is its normalised text, for comparison. */
 interface Piece {
+  readonly name: string;
   readonly file: string;
   readonly line: number;
   readonly meaning: string;
@@ -52,18 +58,21 @@ interface Piece {
   readonly text: readonly string[];
 }
 
-type Pieces = ReadonlyMap<string, Piece>;
+/** A name may be defined in several files. The main definition comes first. */
+type Pieces = ReadonlyMap<string, readonly Piece[]>;
+
+type Versions = readonly [before: Pieces, after: Pieces];
 
 /** The definitions of a specification. */
 export interface Definitions {
   readonly pieces: Pieces;
-  /** The normalised text of each definition that affects the steps. The key is the module and the name, because names may repeat across modules. */
-  readonly steps: ReadonlyMap<string, string>;
+  /** The names of the definitions that affect the steps. */
+  readonly steps: ReadonlySet<string>;
   /** The constants that the steps depend on. Constants that only occur in constraints are left out. */
   readonly constants: ReadonlySet<string>;
 }
 
-const NOTHING: Definitions = { pieces: new Map(), steps: new Map(), constants: new Set() };
+const NOTHING: Definitions = { pieces: new Map(), steps: new Set(), constants: new Set() };
 
 /**
  * Reads the definitions of a specification. The result is empty if it cannot be loaded.
@@ -85,13 +94,17 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
   const named = namesOf([specification, init, next, ...constraints, ...actionConstraints]);
   const steps = neededBy(module, [...named, ...replacements.map(({ by }) => by)]);
   const others = neededBy(module, namesOf([...invariants, ...properties]));
-  const all = [...others, ...module.definitions, ...steps].filter(isWritten);
+  const all = [...new Set([...[...steps].toReversed(), ...module.definitions, ...others])].filter(isWritten);
+  // A LET definition is shown as a part of the definition around it.
+  const outer = all.filter((inner) => !all.some((one) => encloses(one, inner)));
   const behaviour = neededBy(module, namesOf([specification, init, next]));
   return {
     constants: constantsIn(behaviour),
-    // If a name is defined twice, the definition that the steps use wins, because it comes last.
-    pieces: new Map(all.map((definition) => [definition.name, pieceOf(definition, folder)])),
-    steps: new Map([...steps].filter(isWritten).map((one) => [`${one.module} ${one.name}`, pieceOf(one, folder).meaning])),
+    pieces: groupBy(
+      outer.map((one) => pieceOf(one, folder)),
+      ({ name }) => name,
+    ),
+    steps: new Set([...steps].filter(isWritten).map(({ name }) => name)),
   };
 }
 
@@ -116,75 +129,142 @@ function isWritten({ body, native }: OpSym): boolean {
   return body !== undefined && native === undefined;
 }
 
-function pieceOf({ loc, body }: OpSym, folder: string): Piece {
+function encloses({ loc, body }: OpSym, { loc: inner }: OpSym): boolean {
+  const isAfter = inner.line > loc.line || (inner.line === loc.line && inner.col > loc.col);
+  return loc.source === inner.source && isAfter && inner.line <= (body?.loc.endLine ?? 0);
+}
+
+function pieceOf({ name, loc, body }: OpSym, folder: string): Piece {
   const { path, line, endLine } = definitionPlace({ loc, body });
   const lines = loc.source.text.split('\n').slice(line - 1, endLine);
-  const isComment = (text: string): boolean => /^\s*\\\*/.test(text);
-  const text = lines.filter((one) => !isComment(one)).map((one) => one.replace(/\s*\\\*.*$/, ''));
-  const comment = lines.filter(isComment).map((one) => one.replace(/^\s*\\\*\s?/, ''));
-  const meaning = text.join(' ').replace(/\s+/g, ' ').trim();
-  return { file: posix.join(folder, path), line: loc.line, meaning, comment: comment.join(' '), text };
+  const comment = lines.flatMap((one) => /^\s*\\\*\s?(.*)/.exec(one)?.[1] ?? []);
+  const code = codeOf({ ...loc, endLine, endCol: Number.POSITIVE_INFINITY });
+  const text = excerptOf(`${' '.repeat(loc.col - 1)}${code}`.split('\n'));
+  // Indentation counts, because it decides how conjuncts and disjuncts nest.
+  return { name, file: posix.join(folder, path), line: loc.line, meaning: text.join('\n'), comment: comment.join(' '), text };
+}
+
+/** Where a binding says that the code of an action is. */
+export type Locate = (action: string) => { readonly file: string; readonly name: string } | undefined;
+
+const shortName = (name: string): string => name.slice(name.indexOf('.') + 1);
+
+/** Finds the functions with a name in any spelling: `TryAcquire` also finds `Lock.tryAcquire` and `try_acquire`. */
+function spelled<T extends Pick<Piece, 'name'>>(all: readonly T[], wanted: string): readonly T[] {
+  const letters = (name: string): string => name.replace(/[#_.:]/g, '').toLowerCase();
+  return all.filter(({ name }) => letters(name) === letters(wanted) || letters(shortName(name)) === letters(wanted));
+}
+
+/** A method wins over a class with the same name, because it comes later. */
+function located<T extends Pick<Piece, 'name' | 'file'>>(all: readonly T[], source: ReturnType<Locate>): T | undefined {
+  return (
+    source &&
+    spelled(
+      all.filter(({ file }) => file === source.file),
+      source.name,
+    ).at(-1)
+  );
 }
 
 /**
- * The declarations of a version, by name. Declarations with the same name in several modules are merged. A class is split into its members.
- * @param defined the names of the specification's definitions. The method `Lock.acquire` gets the name `Acquire` if that is one of them.
+ * The code of a version, by name. A class is split into its members. A function that implements exactly one definition gets that definition's name.
+ * @param functions the functions that the compiler has not read
+ * @param defined the names of the specification's definitions
  */
-export function piecesOf(declarations: readonly Declaration[], defined: readonly string[]): Pieces {
-  const all = declarations.flatMap((one) => one.members ?? one);
-  const members = declarations.flatMap((one) => one.members?.slice(1) ?? []);
-  const shortName = ({ name }: Declaration): string => name.slice(name.indexOf('.') + 1).toLowerCase();
-  const paired = new Map(
-    defined.flatMap((name) => {
-      const [only, ...others] = members.filter((member) => shortName(member) === name.toLowerCase());
-      return only !== undefined && others.length === 0 ? [[only.name, name] as const] : [];
-    }),
-  );
-  const found = new Map<string, Piece>();
-  for (const { comment, ...declaration } of all) {
-    const name = paired.get(declaration.name) ?? declaration.name;
-    const known = found.get(name);
-    const meaning = [declaration.meaning, ...(known === undefined ? [] : [known.meaning])].sort().join('\n');
-    const text = comment.replace(/^\/\*\*?|\*\/$/g, '').replace(/\n\s*\* ?/g, ' ');
-    found.set(name, { comment: text, text: [], ...declaration, ...known, meaning });
+export function piecesOf(
+  declarations: readonly Declaration[],
+  functions: readonly Declaration[],
+  defined: ReadonlySet<string>,
+  locate: Locate,
+): Pieces {
+  const all = [...declarations.flatMap((one) => one.members ?? one), ...functions];
+  const members = [...declarations.flatMap((one) => one.members?.slice(1) ?? []), ...functions];
+  const implementation = (name: string): Declaration | undefined => {
+    const [only, ...others] = spelled(members, name);
+    return located(all, locate(name)) ?? (others.length === 0 ? only : undefined);
+  };
+  const implemented = groupBy([...defined], implementation);
+  const nameOf = (one: Declaration): string => {
+    const [only = one.name, ...others] = implemented.get(one) ?? [];
+    return others.length === 0 ? only : one.name;
+  };
+  const plain = (comment: string): string => comment.replace(/^\/\*\*?|\*\/$/g, '').replace(/\n\s*\* ?/g, ' ');
+  return new Map([...groupBy(all, nameOf)].map(([name, own]) => [name, own.map((one) => ({ ...one, comment: plain(one.comment) }))]));
+}
+
+/** The code and the specification of one binding, in both versions. */
+export interface Pairing {
+  readonly code: Versions;
+  readonly specification: Versions;
+  readonly locate: Locate;
+  readonly usersOf: (name: string) => readonly string[];
+  readonly isChanged: Changed;
+  readonly root: string;
+}
+
+/** Pairs each changed function or definition with its namesake on the other side. */
+export function counterparts(pairing: Pairing): readonly Counterpart[] {
+  const names = new Set([...pairing.code, ...pairing.specification].flatMap((pieces) => [...pieces.keys()]));
+  const isEdited = (name: string): boolean => [pairing.code, pairing.specification].some((side) => sidesOf(name, side).some(hasChanged));
+  return [...names].filter(isEdited).flatMap((name) => paired(pairing, name, name));
+}
+
+/** An action's rule and code, even if they are unchanged, followed by the changed helpers that they use. */
+export function counterpartsFor(pairing: Pairing, action: string): readonly Counterpart[] {
+  const { code, specification, locate } = pairing;
+  const source = located([...code[1].values()].flat(), locate(action));
+  const [own = action] = [...code[1]].find(([, pieces]) => source !== undefined && pieces.includes(source)) ?? [];
+  const used = new Set([...mentionedBy(action, specification[1]), ...mentionedBy(own, code[1])]);
+  const isHelper = ({ name, usedBy }: Counterpart): boolean =>
+    name !== action && name !== own && (used.has(name) || usedBy.includes(action));
+  return [...paired(pairing, action, own), ...counterparts(pairing).filter(isHelper)];
+}
+
+/** A name and all names that its text mentions, transitively. Words are enough to choose what to show, and work in every language. */
+function mentionedBy(name: string, pieces: Pieces): ReadonlySet<string> {
+  const byWord = groupBy([...pieces], ([key, [first]]) => shortName(first?.name ?? key));
+  const found = new Set([name]);
+  for (const next of found) {
+    const words = (pieces.get(next) ?? []).flatMap(({ meaning }) => meaning.match(/[\w$#]+/g) ?? []);
+    for (const [key] of words.flatMap((word) => byWord.get(word) ?? [])) found.add(key);
   }
   return found;
 }
 
-/** Pairs each changed function or definition with its namesake on the other side. */
-export function counterparts(
-  code: readonly [before: Pieces, after: Pieces],
-  specification: readonly [before: Pieces, after: Pieces],
-  usersOf: (name: string) => readonly string[],
-  isChanged: Changed,
-  root: string,
-): readonly Counterpart[] {
-  const names = new Set([...code, ...specification].flatMap((pieces) => [...pieces.keys()]));
-  return [...names].flatMap((name): readonly Counterpart[] => {
-    const [own, said] = [sideOf(name, code), sideOf(name, specification)];
-    if ((own?.change ?? 'unchanged') === 'unchanged' && (said?.change ?? 'unchanged') === 'unchanged') return [];
-    const [before, after] = specification.map((pieces) => pieces.get(name));
-    const definition = after ?? before;
-    return [
-      {
-        name,
-        code: own,
-        specification: said,
-        usedBy: said === undefined ? usersOf(name) : [],
-        definition: definition?.text ?? [],
-        source: sourceOf(definition?.comment, (code[1].get(name) ?? code[0].get(name))?.comment),
-        rules: definition === undefined ? [] : rulesOf(root, definition.file, name, isChanged),
-      },
-    ];
-  });
+/** Pairs a definition with a function. There are several pairs if the name changed in several files. */
+function paired({ code, specification, usersOf, isChanged, root }: Pairing, name: string, functionName: string): readonly Counterpart[] {
+  const [functions, definitions] = [sidesOf(functionName, code), sidesOf(name, specification)];
+  const main = (key: string, [before, after]: Versions): Piece | undefined => (after.get(key) ?? before.get(key))?.[0];
+  const definition = main(name, specification);
+  return Array.from({ length: Math.max(functions.length, definitions.length) }, (_, i) => ({
+    name,
+    code: functions[i] ?? functions[0],
+    specification: definitions[i] ?? definitions[0],
+    usedBy: definition === undefined ? usersOf(name) : [],
+    definition: definition?.text ?? [],
+    source: sourceOf(definition?.comment, main(functionName, code)?.comment),
+    rules: definition === undefined ? [] : rulesOf(root, definition.file, name, isChanged),
+  }));
 }
 
-function sideOf(name: string, [before, after]: readonly [Pieces, Pieces]): Side | undefined {
-  const [was, is] = [before.get(name), after.get(name)];
-  const piece = is ?? was;
-  if (piece === undefined) return undefined;
-  const change = was === undefined ? 'added' : is === undefined ? 'removed' : was.meaning === is.meaning ? 'unchanged' : 'changed';
-  return { file: piece.file, line: piece.line, change };
+const hasChanged = ({ change }: Side): boolean => change !== 'unchanged';
+
+/** The changed definitions of a name, or else its main definition. */
+function sidesOf(name: string, [before, after]: Versions): readonly Side[] {
+  const [old, now] = [before.get(name) ?? [], after.get(name) ?? []];
+  const isAmong = (all: readonly Piece[], { meaning }: Piece): boolean => all.some((one) => one.meaning === meaning);
+  const [gone, fresh] = [old.filter((one) => !isAmong(now, one)), now.filter((one) => !isAmong(old, one))];
+  const side = ({ file, line }: Piece, change: Side['change'], was: Piece | undefined, is: Piece | undefined): Side => ({
+    file,
+    line,
+    change,
+    lines: diffOf(was?.text ?? [], is?.text ?? []),
+  });
+  if (gone.length + fresh.length === 0) return now.slice(0, 1).map((is) => side(is, 'unchanged', is, is));
+  return [
+    ...fresh.map((is, i) => side(is, i < gone.length ? 'changed' : 'added', gone[i], is)),
+    ...gone.slice(fresh.length).map((was) => side(was, 'removed', was, undefined)),
+  ];
 }
 
 /** Matches a citation such as "Figure 2" or "section 5.4". */

@@ -5,13 +5,22 @@ import { fileURLToPath } from 'node:url';
 import { usageError } from '../../checker/index.ts';
 import { type Changed, type Compiler, changedLines, loadCompiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { bindingsIn, importBindings, modelsOf } from '../../runner/index-node.ts';
+import { bindingsIn, importBindings, isChild, modelsOf } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
-import { isFile } from '../../support/index-node.ts';
+import { isFile, readTextFile } from '../../support/index-node.ts';
 import { type CheckChange, type Checks, checksOf } from './checks-node.ts';
-import { changedArms, type Declaration, Declarations, type Module } from './declarations-node.ts';
+import { changedArms, type Declaration, Declarations, functionsIn, type Module } from './declarations-node.ts';
 import type { LoadedVersion, ModelJob } from './model-node.ts';
-import { type Counterpart, counterparts, type Definitions, definitionsOf, piecesOf } from './places-node.ts';
+import {
+  type Counterpart,
+  counterparts,
+  counterpartsFor,
+  type Definitions,
+  definitionsOf,
+  type Locate,
+  type Pairing,
+  piecesOf,
+} from './places-node.ts';
 import type { Repository } from './repository-node.ts';
 import { Scope, type ScopeOptions } from './scope-node.ts';
 import { Snapshot } from './snapshot-node.ts';
@@ -39,6 +48,8 @@ export interface Plan {
   /** The smallest model of each binding comes first. */
   readonly jobs: readonly ModelJob[];
   readonly counterparts: readonly Counterpart[];
+  /** An action's rule and code, and the changed helpers that they use. */
+  counterpartsFor(binding: string, action: string): readonly Counterpart[];
   /** The constants that the steps depend on, by the title of the binding. */
   readonly constants: ReadonlyMap<string, ReadonlySet<string>>;
   /** The changed files that certainly no binding runs. */
@@ -66,7 +77,7 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
     throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
   const isChanged = changedLines(repository.root, range.base, range.head);
   const compiler = loadCompiler();
-  const changes = new Changes(before, after, isChanged, repository.root, compiler);
+  const changes = new Changes(before, after, isChanged, repository.root, compiler, repository.changed(range));
   const scope = new Scope(repository, before, after, compiler, options);
   const found = after.bindings.map((exported) => {
     const change = changes.of(exported);
@@ -80,7 +91,9 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
     mayShareState: !scope.isClosed,
     jobs: found.flatMap(({ jobs }) => jobs),
     constants: new Map(found.map(({ title, constants }) => [title, constants])),
-    counterparts: distinct(found.flatMap((one) => one.counterparts)),
+    counterparts: distinct(found.flatMap(({ pairing }) => counterparts(pairing))),
+    counterpartsFor: (binding, action) =>
+      found.flatMap(({ title, pairing }) => (title === binding ? counterpartsFor(pairing, action) : [])),
     besides: scope.besides,
     isChanged,
     changed: found.flatMap((one) => one.changed),
@@ -121,7 +134,7 @@ function placeIn(exported: Readonly<Record<string, unknown>>, binding: AnyBindin
 
 interface BindingChange {
   readonly isCodeChanged: boolean;
-  readonly counterparts: readonly Counterpart[];
+  readonly pairing: Pairing;
   readonly changed: Plan['changed'];
   readonly constants: Definitions['constants'];
 }
@@ -135,8 +148,9 @@ class Changes {
   private readonly declarations: readonly [before: Declarations, after: Declarations];
   private readonly isChanged: Changed;
   private readonly root: string;
+  private readonly changedFiles: readonly string[];
 
-  constructor(before: Ready, after: Ready, isChanged: Changed, root: string, compiler: Compiler) {
+  constructor(before: Ready, after: Ready, isChanged: Changed, root: string, compiler: Compiler, changedFiles: readonly string[]) {
     this.versions = [before, after];
     const read = new Map<string, Module>();
     this.declarations = [
@@ -145,6 +159,7 @@ class Changes {
     ];
     this.isChanged = isChanged;
     this.root = root;
+    this.changedFiles = changedFiles;
   }
 
   of({ binding, name, element }: Exported): BindingChange {
@@ -162,25 +177,39 @@ class Changes {
       (key) => code[0].get(key)?.meaning !== code[1].get(key)?.meaning,
     );
     const isBound = ({ file }: Declaration): boolean => isCode(this.versions[1], file);
-    const defined = [...old.pieces.keys(), ...now.pieces.keys()];
+    const [, after] = this.versions;
+    const defined = new Set([...old.pieces.keys(), ...now.pieces.keys()]);
+    const locate = locator(binding, after.home);
+    const bound = [[...code[0].values()].filter(isBound), [...code[1].values()].filter(isBound)] as const;
+    // Imports do not show which files another program consists of, so the changed sources below the binding count too.
+    const edited = this.changedFiles.filter(
+      (file) => isChild(binding) && SOURCE.test(file) && !posix.relative(after.home, file).startsWith('..'),
+    );
+    const named = after.isOwn ? [] : [...defined].flatMap((action) => locate(action)?.file ?? []);
+    const unread = [...new Set([...named, ...edited])].filter((file) => !bound.flat().some((one) => one.file === file));
+    const pieces = (side: 0 | 1): Definitions['pieces'] => {
+      const { root } = this.versions[side].snapshot;
+      const functions = unread.flatMap((file) => (isFile(root, file) ? functionsIn(file, readTextFile(join(root, file))) : []));
+      return piecesOf(bound[side], functions, defined, locate);
+    };
     return {
       isCodeChanged,
-      counterparts: counterparts(
-        [piecesOf([...code[0].values()].filter(isBound), defined), piecesOf([...code[1].values()].filter(isBound), defined)],
-        [old.pieces, now.pieces],
-        (changed) => this.usersOf(changed, code, now),
-        this.isChanged,
-        this.root,
-      ),
+      pairing: {
+        code: [pieces(0), pieces(1)],
+        specification: [old.pieces, now.pieces],
+        locate,
+        usersOf: (changed) => this.usersOf(changed, code, now),
+        isChanged: this.isChanged,
+        root: this.root,
+      },
       changed: changedIn(code),
       constants: now.constants,
     };
   }
 
   /** Returns the definitions of the specification whose code uses a function. If only arms of its `match` changed, returns their actions. */
-  private usersOf(name: string, [old, code]: readonly [Needed, Needed], { steps }: Definitions): readonly string[] {
+  private usersOf(name: string, [old, code]: readonly [Needed, Needed], { steps: defined }: Definitions): readonly string[] {
     const [, declarations] = this.declarations;
-    const defined = new Set([...steps.keys()].map((key) => key.slice(key.indexOf(' ') + 1)));
     const arms = [...code].flatMap(([key, after]) => {
       const before = old.get(key);
       return after.name === name && before !== undefined ? changedArms(before, after) : [];
@@ -193,6 +222,20 @@ class Changes {
   private sides<T>(read: (version: Ready, declarations: Declarations) => T): readonly [before: T, after: T] {
     return [read(this.versions[0], this.declarations[0]), read(this.versions[1], this.declarations[1])];
   }
+}
+
+const SOURCE = /\.(go|rs|py|[cm]?[jt]s)$/;
+
+function locator(binding: AnyBinding, home: string): Locate {
+  return (action) => {
+    try {
+      const { file, name = action } = binding.open((typed) => typed.source(action));
+      return { file: posix.join(home, file), name };
+    } catch {
+      // A binding's `source` may reject a definition that is not an action.
+      return undefined;
+    }
+  };
 }
 
 function changedIn([before, after]: readonly [Needed, Needed]): readonly Declaration[] {

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
+import { isRaftBinding } from '../../clusters/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import { BINDING_FILES, isChild, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
@@ -22,7 +23,10 @@ export interface Review {
   readonly checks: readonly CheckChange[];
   /** The models that the change may affect, but that were not selected. */
   readonly notRun: readonly string[];
+  /** The changed functions and definitions. */
   readonly counterparts: readonly Counterpart[];
+  /** The rule and the code of a model's action, followed by the changed helpers that they use. */
+  counterpartsFor(model: string, action: string): readonly Counterpart[];
   /** Changed files that no model runs. */
   readonly besides: readonly string[];
   readonly slips: readonly Slip[];
@@ -130,13 +134,15 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
     const { interrupted, onModel: heed, onModelProgress: onProgress } = watcher;
     const models = await compareModels(plan, { size: workers, interrupted, heed, onProgress });
     const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
+    const fromHere = (one: Counterpart): Counterpart => ({ ...one, code: here(one.code), specification: here(one.specification) });
     const { slips, others, notes } = await trySlips(request, watcher, plan, models);
     return {
       names: range.names,
       models: [...models, ...uncompared(plan, model)],
       checks: plan.checks,
       notRun: plan.notRun,
-      counterparts: plan.counterparts.map((one) => ({ ...one, code: here(one.code), specification: here(one.specification) })),
+      counterparts: plan.counterparts.map(fromHere),
+      counterpartsFor: (name, action) => plan.counterpartsFor(models.find((one) => one.name === name)?.binding ?? '', action).map(fromHere),
       besides: plan.besides.map((file) => repository.fromHere(file)),
       slips: slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })),
       moreSlips: others,
@@ -189,14 +195,17 @@ function entryOf(repository: Repository, cwd: string, given: string | undefined)
   return repository.fromRoot(found.replaceAll('\\', '/'));
 }
 
+const KIT_NOT_RUN = '`review` does not run the Raft kit, but `lockstep conform` does';
+
 /**
  * Entries for the changed bindings that have no model to run, so that the review does not call them unchanged. They are omitted if `--model`
  * selected a model that ran.
  */
-function uncompared({ leftOut, jobs }: Plan, model: string | undefined): readonly ModelReview[] {
+function uncompared({ leftOut, jobs, after }: Plan, model: string | undefined): readonly ModelReview[] {
   if (model !== undefined && jobs.length > 0) return [];
   const unread = `the change may affect it, but not in ${model === undefined ? 'a default model' : `the model ${model}`}`;
-  return leftOut.map((binding) => ({ ...emptyReview(binding, binding), unread }));
+  const kits = after.bindings.flatMap(({ binding }) => (isRaftBinding(binding) ? titleOf(binding) : []));
+  return leftOut.map((title) => ({ ...emptyReview(title, title), unread: kits.includes(title) ? KIT_NOT_RUN : unread }));
 }
 
 function apartIn({ after, constants, counterparts }: Plan, models: readonly ModelReview[]): readonly Apart[] {

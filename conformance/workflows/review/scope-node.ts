@@ -1,5 +1,6 @@
 /** Decides which models run. A model is skipped only with evidence that the change cannot affect it. */
 import { join } from 'node:path';
+import { isRaftBinding } from '../../clusters/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import { expectedStates, isChild, modelsOf, type Selected } from '../../runner/index-node.ts';
@@ -96,7 +97,7 @@ export class Scope {
       .map((one) => ({ ...one, compares: { code, ...this.specificationOf(one.name) } }))
       .filter(({ compares }) => mayDiffer || compares.spec || compares.checks);
     const isChosen = ({ name, model }: Selected): boolean =>
-      options.model === undefined ? model.size === 'default' : [name, model.name].includes(options.model);
+      !isRaftBinding(binding) && (options.model === undefined ? model.size === 'default' : [name, model.name].includes(options.model));
     // Each of Lockstep's specifications is compared only once, preferably by a binding that matches it step for step.
     const isCovered =
       after.isOwn &&

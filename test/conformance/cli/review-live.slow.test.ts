@@ -85,7 +85,7 @@ describe('a class', () => {
   test('when an edit to a class allows a new step, review reports the step and the line of the changed method', async () => {
     const out = await reviewed('binding.ts', ['counter.ts', 'this.x === this.limit', 'this.x > 1']);
     expect(out).toMatch(/^Reset is possible where it was not before, in the code; the specification disagrees\n.*2 steps:/);
-    expect(out).toContain('code: counter.ts:9 (changed), specification: Counter.tla:6 (unchanged)');
+    expect(out).toMatch(/specification: Counter.tla:6 \(unchanged\).*code: counter.ts:9 \(changed\)\n +reset\(\) \{\n +- /s);
     expect(out).toContain('\nREFUTED');
   });
 
@@ -140,6 +140,12 @@ describe('a child process', () => {
   test('if an edit plants a bug in an implementation that is an external program, `review` reports that it contradicts the specification', async () => {
     expect(await reviewed('child.json', ...earlier.slice(1))).toMatch(/disagree on Reset: only the code takes it.*\nREFUTED/s);
     expect(await reviewed('child.json', ['adapter.cjs', 'x + 1', '1 + x'])).toContain('\nINCOMPLETE');
+  });
+
+  test('if an external program contradicts the specification, `review` shows the rule and the changed function', async () => {
+    expect(await reviewed('child.json', ...earlier.slice(1))).toMatch(
+      /disagree on Reset.*Reset == x = 3.*adapter.cjs:2 \(changed\).*\+ const act/s,
+    );
   });
 
   test('if the implementation is an external program on another git branch, `review` asks the user to check out that branch', async () => {

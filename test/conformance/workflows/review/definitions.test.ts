@@ -11,18 +11,12 @@ const main = (step: string): string =>
   `---- MODULE Main ----\nEXTENDS Integers\nVARIABLE x\nInit == x = 0\nGo == x' = ${step}\nA == INSTANCE Abstract\nSmall == x < 2\nRefines == A!Spec\n====\n`;
 const config = 'INIT Init\nNEXT Go\nINVARIANT Small\nPROPERTY Refines\n';
 
-const stepsWith = (step: string): ReadonlyMap<string, string> => {
-  folder.write({ 'Main.tla': main(step), 'Abstract.tla': refined, 'Main.cfg': config });
-  return definitionsOf(folder.path, 'Main.tla', 'Main.cfg', '').steps;
-};
-
-test('a definition is not confused with a definition of the same name in an instantiated module', () => {
-  const steps = stepsWith('1 - x');
-  expect([...steps]).toEqual([
-    ['Main Init', 'Init == x = 0'],
-    ['Main Go', "Go == x' = 1 - x"],
+test('a definition comes before a definition of the same name in an instantiated module', () => {
+  folder.write({ 'Main.tla': main('x'), 'Abstract.tla': refined, 'Main.cfg': config });
+  const { steps, pieces } = definitionsOf(folder.path, 'Main.tla', 'Main.cfg', '');
+  expect(steps).toEqual(new Set(['Init', 'Go']));
+  expect(pieces.get('Go')).toMatchObject([
+    { file: 'Main.tla', line: 5, text: ["Go == x' = x"] },
+    { file: 'Abstract.tla', line: 4 },
   ]);
-  expect(stepsWith('x').get('Main Go')).toBe("Go == x' = x");
-  const { pieces } = definitionsOf(folder.path, 'Main.tla', 'Main.cfg', '');
-  expect(pieces.get('Go')).toMatchObject({ file: 'Main.tla', line: 5 });
 });
