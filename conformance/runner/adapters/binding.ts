@@ -32,6 +32,8 @@ export interface LiveOptions {
    * counters and ids. The default is 8 with a `clock` and no `key`, and otherwise all.
    */
   readonly variants?: number | undefined;
+  /** `recorded` makes a replay run only the steps of its traces. That takes linear time, but cannot find a missing guard. */
+  readonly replay?: 'recorded' | undefined;
   /** The number of seconds after which an action counts as stuck. The default is 10. */
   readonly timeout?: number | undefined;
 }
@@ -65,6 +67,7 @@ export function liveBinding<S, A extends { readonly type: string } = Action, C =
     timeout: options.timeout ?? TIMEOUT_SECONDS,
     deviations: options.deviations ?? [],
     hasRaces,
+    replay: options.replay,
     variants: options.variants ?? (isSampled ? VARIANTS : undefined),
     command: 'command' in options ? options.command : undefined,
     driver: (setting) => ('command' in options ? new ChildDriver(options.command, setting) : new InProcess(options, setting)),
@@ -134,20 +137,24 @@ const COMMON: Readonly<Record<string, FieldRule>> = {
   network: ['an object with the names `nodes` and `variable`', (x) => hasTexts(x, 'nodes', 'variable')],
   deviations: ['a list of names', isTexts],
   timeout: TIMEOUT,
+  replay: ["'recorded'", (x) => x === 'recorded'],
   variants: ['a whole number, at least 1', (x) => Number.isInteger(x) && Number(x) >= 1],
 };
 const OF_COMMAND: Readonly<Record<string, FieldRule>> = { ...COMMON, command: COMMAND };
 const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
   ...COMMON,
   ...Object.fromEntries(['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION])),
+  returns: ["an object such as { variable: 'last.reply', initial: 'none' }", (x) => hasTexts(x, 'variable') && 'initial' in Object(x)],
   clock: ["'virtual'", (x) => x === 'virtual'],
   concurrency: ['a whole number from 1 to 6', (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6],
 };
 
 const CONFLICTS: readonly (readonly [string, string])[] = [
-  ...['copy', 'network', 'clock', 'variants'].map((name) => [name, 'concurrency'] as const),
+  ...['copy', 'network', 'clock', 'variants', 'returns', 'replay'].map((name) => [name, 'concurrency'] as const),
   ['copy', 'clock'],
+  ['returns', 'clock'],
   ['variants', 'network'],
+  ['replay', 'network'],
 ];
 
 /** Validates the options, because a binding may be JSON or JavaScript. */
@@ -159,6 +166,9 @@ function misfitsOf(options: object): readonly Misfit[] {
   return [
     ...fieldMisfits(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
     ...conflicts.map(([name, other]) => say(name, `cannot be combined with ${other}`)),
+    ...(given.has('replay') && given.get('relation') === 'refines'
+      ? [say('replay', "cannot be combined with the relation 'refines'")]
+      : []),
   ];
 }
 

@@ -35,6 +35,8 @@ export class ChildDriver implements Driver {
   private readonly setting: Setting;
   private child: Child | undefined;
   private isClosed = false;
+  /** True if the adapter has announced that it can keep a system for the replay of a trace. */
+  private keeps = false;
   /** The JSON of each action. Paths repeat the same actions, and encoding them took a quarter of the time. */
   private readonly texts: WeakMap<Action, string> = new WeakMap();
 
@@ -51,6 +53,11 @@ export class ChildDriver implements Driver {
     return yield* awaited(this.answer(requests));
   }
 
+  *advance(step: Action | undefined): Waiting<Observation | Failure | undefined> {
+    if (this.child === undefined) yield* awaited(this.start());
+    return this.keeps ? yield* this.keep({ node: '', ...(step === undefined ? { create: this.setting.constants } : { step }) }) : undefined;
+  }
+
   /** Creates a system that the child keeps, or takes one step on it. A long run then needs no replays. */
   *keep(request: { readonly node: string; readonly create?: Fields; readonly step?: object }): Waiting<Observation | Failure> {
     const child = this.child ?? (yield* awaited(this.start()));
@@ -61,7 +68,9 @@ export class ChildDriver implements Driver {
       this.stop();
       return failure;
     }
-    const { kept } = this.reply(wrapIntegers(lines[0] ?? ''));
+    const [answer = ''] = lines;
+    // Only named nodes exchange messages.
+    const { kept } = this.reply(request.node === '' ? answer : wrapIntegers(answer));
     if (kept !== undefined) return observationOf(kept);
     throw new TlaError(
       'config',
@@ -104,7 +113,7 @@ export class ChildDriver implements Driver {
     const child = this.child ?? (await this.start());
     const { lines, failure } = await child.exchange(
       requests.map((request) => this.encode(request)),
-      this.setting.timeout,
+      this.setting.timeout + (requests[0]?.extraSeconds ?? 0),
     );
     if (failure !== undefined) this.stop();
     return { replies: requests.slice(0, lines.length).map((request, i) => replyOf(this.reply(lines[i] ?? ''), request)), failure };
@@ -123,7 +132,8 @@ export class ChildDriver implements Driver {
     const child = new Child(this.command, root);
     this.child = child;
     const { lines, failure } = await child.exchange([JSON.stringify({ lockstep: VERSION, constants })], START_SECONDS);
-    const { lockstep, error } = failure === undefined ? this.parse(lines[0] ?? '') : { lockstep: VERSION, ...failure };
+    const { lockstep, error, keeps }: Fields = failure === undefined ? this.parse(lines[0] ?? '') : { error: failure.error };
+    this.keeps = keeps === true;
     if (lockstep === VERSION && (error ?? null) === null) return child;
     const why = error ?? `it speaks version ${JSON.stringify(lockstep)} of the protocol, and this Lockstep speaks version ${VERSION}`;
     throw new TlaError('config', `The adapter \`${this.name}\` does not start: ${String(why)}`);

@@ -71,6 +71,8 @@ export interface Request {
   readonly isPatient?: boolean;
   /** Lets the driver leave out the keys, which may be slow to compute. */
   readonly isKeyless?: boolean;
+  /** Added to the time limit of a child process, which answers only after the whole path. */
+  readonly extraSeconds?: number;
 }
 
 /** The result of one action. */
@@ -97,6 +99,13 @@ export interface Driver {
   readonly pending?: string | undefined;
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
   run(requests: readonly Request[]): Waiting<readonly Reply[]>;
+  /**
+   * Takes an action on the one system that the driver keeps. Without an action, it replaces that system with a new one.
+   * @returns undefined if only `run` can tell the result, because the action makes choices or the driver keeps no system
+   */
+  advance?(action: Action | undefined): Waiting<Observation | Failure | undefined>;
+  /** Tears down the kept system. @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide */
+  release?(hasFailed: boolean): Waiting<void>;
   /** Names a field in which the systems differ after the two paths, if the driver can look inside them. */
   difference?(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined>;
   /** Sets `gap` if one of these paths changes state outside the system. */

@@ -88,6 +88,9 @@ export class Unfinished extends TlaError {
 /** The keys grow without bound, or differ between replays. */
 export class UnusableKey extends Unfinished {}
 
+/** What to do if a replay reaches another key or other variables, or if the keys never end. */
+export type Advice = Readonly<Record<'otherKey' | 'otherResult' | 'endlessKeys', string>>;
+
 export interface GraphOptions {
   readonly driver: Driver;
   /** The names of the nodes. A system without a network is a single node without a name. */
@@ -104,6 +107,7 @@ export interface GraphOptions {
   readonly isSplit: boolean;
   /** False if a replay may reach another key. */
   readonly keysRepeat: boolean;
+  readonly advice: Advice;
 }
 
 const NO_MESSAGES: readonly Message[] = [];
@@ -186,18 +190,11 @@ export class Graph {
     const route = routeTo(local);
     const path = ['create', ...edgesTo(local).map((edge) => this.text(edge))].join(', ');
     const [before, now] = [local.seen.variables, isFailure(seen) ? {} : seen.variables].map((x) => truncate(JSON.stringify(x), 200));
+    const { otherKey, otherResult } = this.options.advice;
     if (this.matches(seen, local, true))
-      throw new UnusableKey(
-        `the system is not deterministic: ${path} gave two different keys`,
-        "Set `clock: 'virtual'` if JavaScript code reads the time or random numbers. Otherwise leave the field out of the `key`, or set `variants: 8`",
-        [route, route],
-      );
+      throw new UnusableKey(`the system is not deterministic: ${path} gave two different keys`, otherKey, [route, route]);
     const what = isFailure(seen) ? `failed the second time (${seen.error})` : `gave ${before} the first time and ${now} the second time`;
-    throw new Unfinished(
-      `the system is not deterministic: ${path} ${what}`,
-      "Let the binding supply time and random numbers (in JavaScript, with `clock: 'virtual'`), and make all state anew in `create`",
-      [route, route],
-    );
+    throw new Unfinished(`the system is not deterministic: ${path} ${what}`, otherResult, [route, route]);
   }
 
   private edgeFor(from: Local, { action, seen, text }: Tried, received: Message | undefined): Edge {

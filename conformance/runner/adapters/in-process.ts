@@ -1,7 +1,7 @@
 /** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { TlaError, usageError } from '../../checker/index.ts';
-import { messageOf } from '../../support/index.ts';
+import { messageOf, truncate } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import { Clock, Timer } from './clock.ts';
@@ -13,6 +13,7 @@ import {
   type Failure,
   isFailure,
   isList,
+  type Json,
   type Observation,
   type Reply,
   type Request,
@@ -22,6 +23,7 @@ import {
 import { Tracker, Work } from './deferred.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from './key.ts';
 import { Outside } from './outside.ts';
+import { type Returns, UNCHANGED, withResult } from './returns.ts';
 import { Scheduler, type Task } from './scheduler.ts';
 import { fromJson, requireActions, requireFields, toJson } from './to-json.ts';
 import { Surroundings, type World } from './world.ts';
@@ -30,7 +32,7 @@ import { Surroundings, type World } from './world.ts';
 export interface Adapter<S, A, C> {
   /** Creates the system in its initial state. */
   create(constants: C, world: World): S | Promise<S>;
-  /** Performs an action. The result is awaited and otherwise ignored. An exception is a finding. */
+  /** Performs an action. The result is awaited, and compared only if `returns` is set. An exception is a finding. */
   act(system: S, action: A, world: World): unknown;
   /** Returns the specification's variables as plain values. It may leave out variables that the steps determine. */
   read(system: S): object | Promise<object>;
@@ -42,6 +44,8 @@ export interface Adapter<S, A, C> {
   actions?(system: S, constants: C): readonly A[];
   /** Releases what a system holds. It is called once for each system that `create` or `copy` has returned. */
   teardown?(system: S): unknown;
+  /** Compares the result of `act` with a variable, or with a field of one. */
+  readonly returns?: Returns | undefined;
   /** Gives the code virtual timers and clocks, which only `world.advance` moves. The promise of `act` may then wait for a later action. */
   readonly clock?: 'virtual' | undefined;
   /** The number of calls of `act` that may overlap. It enables `world.wrap` and timers. */
@@ -57,6 +61,14 @@ interface Instance<S> {
   readonly around: Surroundings;
   readonly scheduler: Scheduler | undefined;
   readonly work: Work;
+  /** With `returns`, the last result of `act`. */
+  result: Json;
+}
+
+/** The parts of a key that a report can name: the system's fields unless it has its own key, and the pending wrapped calls. */
+interface KeyParts {
+  readonly fields: Snapshot | undefined;
+  readonly calls: readonly string[];
 }
 
 /** What the runner waits for. */
@@ -106,9 +118,32 @@ export class InProcess<S, A, C> implements Driver {
     return replies;
   }
 
+  *advance(action: Action | undefined): Waiting<Observation | Failure | undefined> {
+    if (action === undefined) yield* this.release(false);
+    try {
+      const instance = this.alive[0] ?? (yield* this.replay(undefined, []));
+      if (action !== undefined) {
+        yield* this.step(instance, action);
+        if (instance.around.options.slice(choicesOf(action).length).some((count) => count > 1)) return undefined;
+      }
+      return yield* this.observe(instance, {}, true);
+    } catch (error) {
+      return failure(error);
+    }
+  }
+
+  release(hasFailed: boolean): Waiting<void> {
+    return this.tearDown(0, hasFailed);
+  }
+
   *difference(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined> {
-    if (this.adapter.key !== undefined) return undefined;
-    return firstDifference(yield* this.withTeardown(this.snapshotAfter(node, a)), yield* this.withTeardown(this.snapshotAfter(node, b)));
+    if (this.adapter.key !== undefined && this.adapter.concurrency === undefined) return undefined;
+    const left = yield* this.withTeardown(this.snapshotAfter(node, a));
+    const right = yield* this.withTeardown(this.snapshotAfter(node, b));
+    const call = left.calls.find((text) => !right.calls.includes(text));
+    return (
+      (left.fields && right.fields && firstDifference(left.fields, right.fields)) ?? (call && `the wrapped call ${truncate(call, 200)}`)
+    );
   }
 
   *watchOutside(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void> {
@@ -163,8 +198,9 @@ export class InProcess<S, A, C> implements Driver {
     }
   }
 
-  private *snapshotAfter(node: string | undefined, path: readonly Action[]): Waiting<Snapshot> {
-    return this.snapshotOf(yield* this.replay(node, path));
+  private *snapshotAfter(node: string | undefined, path: readonly Action[]): Waiting<KeyParts> {
+    const instance = yield* this.replay(node, path);
+    return { fields: this.adapter.key === undefined ? this.snapshotOf(instance) : undefined, calls: instance.scheduler?.calls() ?? [] };
   }
 
   private snapshotOf(instance: Instance<S>): Snapshot {
@@ -235,7 +271,8 @@ export class InProcess<S, A, C> implements Driver {
     const work = new Work(isPatient, clock);
     // The code gets copies, because it may keep and change them.
     const create = (): S | Promise<S> => this.adapter.create(fromJson(this.setting.constants), around.world);
-    const instance = { system: yield* this.perform(work, create, 'create'), around, scheduler, work };
+    const result = toJson(this.adapter.returns?.initial, '`returns.initial`');
+    const instance = { system: yield* this.perform(work, create, 'create'), around, scheduler, work, result };
     this.alive.push(instance);
     for (const action of path) yield* this.step(instance, action);
     return instance;
@@ -246,7 +283,8 @@ export class InProcess<S, A, C> implements Driver {
     const act = (): unknown => this.adapter.act(system, fromJson(action), around.world);
     around.begin(choicesOf(action));
     if (scheduler === undefined) {
-      yield* this.perform(work, act, 'act');
+      const result = yield* this.perform(work, act, 'act');
+      if (this.adapter.returns !== undefined && result !== UNCHANGED) instance.result = toJson(result, 'The result of `act`');
       return { effects: around.end(), text: undefined };
     }
     const text = yield* this.perform(work, () => scheduler.step(action, act), 'A wrapped function');
@@ -302,10 +340,8 @@ export class InProcess<S, A, C> implements Driver {
     let read = this.looking(instance, () => adapter.read(system));
     if (isPromise(read)) read = yield* work.clock === undefined ? this.inTime(read, 'read') : this.untilIdle(work, read, 'read');
     const result = 'The result of `read`';
-    const variables = requireFields(
-      this.looking(instance, () => toJson(read, result)),
-      result,
-    );
+    const own = this.looking(instance, () => requireFields(toJson(read, result), result));
+    const variables = adapter.returns === undefined ? own : withResult(own, adapter.returns, instance.result);
     const listed = this.looking(instance, () => adapter.actions?.(system, fromJson(setting.constants)));
     const actions = listed && requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
     this.gap ??= around.gap;

@@ -2,6 +2,7 @@
 export { type Command, type LiveBinding, type LiveOptions, liveBinding } from './binding.ts';
 export type { Action, Json } from './contract.ts';
 export type { Adapter } from './in-process.ts';
+export { type Returns, UNCHANGED } from './returns.ts';
 export type { Awaitable } from './scheduler.ts';
 export { type TraceBinding, type TraceOptions, traceBinding } from './trace-binding.ts';
 export type { Network } from './variables.ts';

@@ -1,7 +1,7 @@
 /** Decides which states of a live system count as one, and notices when their number seems to have no bound. */
 
 import { getOrCompute } from '../../support/index.ts';
-import { edgesTo, type Local, merged, routeTo, Unfinished, UnusableKey } from './graph.ts';
+import { type Advice, edgesTo, type Local, merged, routeTo, Unfinished, UnusableKey } from './graph.ts';
 import type { State } from './steps.ts';
 import type { Variables } from './variables.ts';
 
@@ -18,6 +18,7 @@ interface MergeOptions {
   readonly detectsGrowth: boolean;
   readonly isSplit: boolean;
   readonly variants: number | undefined;
+  readonly advice: Advice;
 }
 
 export class Merger {
@@ -33,7 +34,7 @@ export class Merger {
 
   /** Returns the first state with this key and these values. @throws Unfinished */
   merge(local: Local, state: State): Local {
-    const { detectsGrowth, isSplit, variants } = this.options;
+    const { detectsGrowth, isSplit, variants, advice } = this.options;
     if (detectsGrowth && local.depth > MAX_DEPTH)
       throw new Unfinished(
         `a shortest path has more than ${MAX_DEPTH} steps`,
@@ -48,18 +49,18 @@ export class Merger {
     if (local.apart < 0 && group.size >= (variants ?? Infinity)) local.same ??= group.values().next().value;
     if (local.same !== undefined) return local.same;
     group.set(key, local);
-    if (detectsGrowth && variants === undefined && group.size >= MAX_KEYS_ON_PATH) requireBound(local, group);
+    if (detectsGrowth && variants === undefined && group.size >= MAX_KEYS_ON_PATH) requireBound(local, group, advice);
     return local;
   }
 }
 
-function requireBound(local: Local, group: ReadonlyMap<string, Local>): void {
+function requireBound(local: Local, group: ReadonlyMap<string, Local>, advice: Advice): void {
   const earlier = edgesTo(local).filter(({ from }) => from.values?.every((value, i) => value === local.values?.[i]));
   if (earlier.length < MAX_KEYS_ON_PATH && group.size < MAX_KEYS) return;
   const [first = local] = group.values();
   throw new UnusableKey(
     `the code seems to have infinitely many states: ${group.size} different keys have the same variables`,
-    'Give the binding a `key` that leaves out what cannot affect behaviour, or `variants: 8` to test only some of these states, or set --max-states if the number is finite',
+    advice.endlessKeys,
     [routeTo(earlier.at(-1)?.from ?? first), routeTo(local)],
   );
 }

@@ -9,7 +9,7 @@ import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../compa
 import { tlaValue } from '../compare/cast.ts';
 import { atOnce, begun, type Waiting } from '../compare/waiting.ts';
 import { type Action, CHOICES, type Driver, type Failure, type Setting } from './contract.ts';
-import { type Edge, Graph, type Local, type Message, merged, type Route, type Wanted } from './graph.ts';
+import { type Advice, type Edge, Graph, type Local, type Message, merged, type Route, type Wanted } from './graph.ts';
 import { Merger } from './merge.ts';
 import { NO_STEPS, type Run, type State, Steps } from './steps.ts';
 import { Values } from './values.ts';
@@ -24,6 +24,8 @@ export interface Description {
   readonly deviations: readonly string[];
   /** True if the runner chooses the order in which awaited calls complete. */
   readonly hasRaces: boolean;
+  /** Set if a replay runs only the steps of its traces. */
+  readonly replay?: 'recorded' | undefined;
   /** The most keys to explore for each state of the specification. Keys then need not repeat in a replay. */
   readonly variants?: number | undefined;
   /** The program that serves the adapter, if the system is a child process. */
@@ -105,7 +107,8 @@ export class LiveModel implements Running<number, Edge> {
     this.variables = new Variables(model, this.values, description.network);
     // The search for an explanation must not count towards the coverage of guards.
     this.steps = new Steps(program.guardCounts === undefined ? program : compileProgram(model, plainLayout(model.module)), this.values);
-    this.merger = new Merger(this.variables, { detectsGrowth, isSplit, variants: options.keepsAllKeys ? undefined : variants });
+    const advice = adviceFor(description);
+    this.merger = new Merger(this.variables, { detectsGrowth, isSplit, variants: options.keepsAllKeys ? undefined : variants, advice });
     this.constants = this.values.constants();
     const actions = this.steps.all.map((step) => step.action);
     const { nodes } = this.variables;
@@ -122,6 +125,7 @@ export class LiveModel implements Running<number, Edge> {
       apart,
       isSplit,
       keysRepeat: variants === undefined,
+      advice,
     });
     if (description.relation === 'identical') for (const name of this.steps.names) this.register(name);
     this.code = { init: () => this.init(), actions: (s) => this.actions(s), next: (s, edge) => this.next(s, edge) };
@@ -354,6 +358,20 @@ export class LiveModel implements Running<number, Edge> {
     const alone = this.idOf({ locals: [], messages: [], state, via: undefined });
     return steps.map(({ name, parameters }) => ({ name, parameters, in: alone }));
   }
+}
+
+/** Names only the options that the binding can have, because races exclude `clock` and `variants`, and a network excludes `variants`. */
+function adviceFor({ hasRaces, network }: Description): Advice {
+  const orVariants = hasRaces || network !== undefined ? '' : ', or set `variants: 8` to test only some of the keys';
+  const time = hasRaces ? 'with `world.now` and `world.random`' : "in JavaScript, with `clock: 'virtual'`";
+  const key = hasRaces
+    ? 'The arguments and results of wrapped calls are part of the key, so use a random id or temporary path only inside a wrapped function'
+    : "Set `clock: 'virtual'` if JavaScript code reads the time or random numbers";
+  return {
+    otherKey: `${key}. Otherwise leave the field out of the \`key\`${orVariants}`,
+    otherResult: `Let the binding supply time and random numbers (${time}), and make all state anew in \`create\``,
+    endlessKeys: `Give the binding a \`key\` that leaves out what cannot affect behaviour${orVariants}, or set --max-states if the number is finite`,
+  };
 }
 
 /** The actions that first led to a state. */

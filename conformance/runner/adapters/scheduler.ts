@@ -230,6 +230,11 @@ export class Scheduler {
     return calls;
   }
 
+  /** Describes the wrapped calls that have not returned. */
+  calls(): readonly string[] {
+    return this.pending.flatMap(({ text, due }) => (due === undefined ? [text] : []));
+  }
+
   /** Identifies the calls in progress. */
   key(): string {
     const pending = this.pending.map(({ text, task, due, madeIn, result }) => {

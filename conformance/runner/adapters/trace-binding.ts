@@ -7,15 +7,15 @@ import type { Action, Fields } from './contract.ts';
 import type { Adapter } from './in-process.ts';
 
 export interface TraceOptions<A, V> extends Pick<LiveOptions, 'protocol' | 'timeout'> {
-  /** Returns the action for a step that the trace does not name, from the variables after and before the step. */
-  actionOf?(state: V, previous: V): A | undefined;
+  /** Returns the action for a step that the trace does not name, from the variables after and before it, and Quint's picks. */
+  actionOf?(state: V, previous: V, picks: Readonly<Record<string, unknown>>): A | undefined;
 }
 
 export interface TraceBinding extends LiveBinding {
   readonly actionOf: TraceOptions<unknown, unknown>['actionOf'];
 }
 
-const NEED_SPEC: readonly string[] = ['spec', 'models', 'relation', 'source', 'network', 'deviations', 'concurrency'];
+const NEED_SPEC: readonly string[] = ['spec', 'models', 'relation', 'source', 'network', 'deviations', 'concurrency', 'replay'];
 
 /** Binds a system `S` with actions `A` to traces with the variables `V`. @throws BindingError if a field is missing or misspelled */
 export function traceBinding<S, A extends { readonly type: string } = Action, V = Fields>(

@@ -10,6 +10,8 @@ import type { RecordedTrace } from '../../traces/index.ts';
 export interface Fit {
   /** The step that leads to each state that the specification reaches. It is undefined for the first state and repeated states. */
   readonly steps: readonly (ActionLabel | undefined)[];
+  /** The values of these states, in the specification's order. */
+  readonly states: readonly Values[];
   /** True if the specification reaches every state of the trace. */
   readonly isWhole: boolean;
   /** True if every state that was stepped from satisfies the model's constraints, as in a trace from TLC. */
@@ -27,9 +29,10 @@ export function follow(start: Program, stepping: () => Program, trace: RecordedT
   const order = start.model.module.variables.map(({ name }) => trace.vars.indexOf(name));
   const matches = (recorded: number, value: number): boolean => trace.notation?.matches(recorded, value) ?? recorded === value;
   const steps: (ActionLabel | undefined)[] = [];
+  const states: Values[] = [];
   let isWithin = true;
-  let from: Values | undefined;
   for (const { values: recorded } of trace.states) {
+    const from = states.at(-1);
     const isAt = (values: Values): boolean => order.every((i, v) => matches(recorded[i] ?? -1, values[v] ?? -1));
     // After an evaluation error, the rest of the trace counts as not fitting. The replay reports the error if this model is chosen.
     const next = orUndefined(() => {
@@ -39,9 +42,9 @@ export function follow(start: Program, stepping: () => Program, trace: RecordedT
     });
     if (next?.values === undefined) break;
     steps.push(next.label);
-    from = next.values;
+    states.push(next.values);
   }
-  return { steps, isWhole: steps.length === trace.states.length, isWithin };
+  return { steps, states, isWhole: steps.length === trace.states.length, isWithin };
 }
 
 function satisfiesConstraints(program: Program, values: Values): boolean {

@@ -13,7 +13,15 @@ import {
   withoutProperties,
 } from '../../checker/index.ts';
 import { once } from '../../support/index.ts';
-import { KnownTexts, type OpenTrace, type RecordedTrace, type TraceModel } from '../../traces/index.ts';
+import {
+  KnownTexts,
+  type OpenTrace,
+  openTraces,
+  type PlainTrace,
+  type RecordedTrace,
+  type TraceModel,
+  writeItfTrace,
+} from '../../traces/index.ts';
 import { isLive } from '../adapters/binding.ts';
 import { finished } from '../compare/waiting.ts';
 import type { Selected } from '../project/catalogue.ts';
@@ -84,6 +92,19 @@ export class ReplayModel {
   /** @throws TlaError `usage` if a value of the trace is not a value of this model */
   decode(trace: OpenTrace): RecordedTrace {
     return trace.decode(this.reading);
+  }
+
+  /** Converts a trace that fits the model to plain values. The specification supplies the names and parameters that the trace lacks. */
+  plain(trace: RecordedTrace, { steps, states }: Fit): PlainTrace | undefined {
+    const { model, instances } = this.program();
+    const names = new Set(instances.map(({ name }) => name));
+    const named = states.map((values, index) => {
+      const [own, step] = [trace.states[index]?.action, steps[index]];
+      const isOwn = own !== undefined && names.has(own.name) && (own.name !== step?.name || own.parameters.length > 0);
+      return { index, values, action: isOwn ? own : step && { name: step.name, parameters: step.parameters.map(({ value }) => value) } };
+    });
+    const vars = model.module.variables.map(({ name }) => name);
+    return openTraces(writeItfTrace({ vars, states: named, loop: trace.loop, description: undefined }, model.heap), 'trace')[0]?.plain?.();
   }
 
   async replay(trace: NamedTrace): Promise<ReplayResult> {

@@ -1,16 +1,29 @@
-/** Compares a live system with the states of an ITF trace, without evaluating a specification. */
+/**
+ * Compares a live system with the states of a trace, without evaluating a specification. One system takes the steps as long as each has only
+ * one possible action. Any other step is a search, which replays the path on a new system for each action.
+ */
 import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { groupBy, messageOf, stopwatch } from '../../support/index.ts';
 import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding.ts';
-import { type Action, type Driver, type Fields, isFailure, isList, type Observation, type Reply } from '../adapters/contract.ts';
+import {
+  type Action,
+  type Driver,
+  type Failure,
+  type Fields,
+  isFailure,
+  isList,
+  type Observation,
+  type Reply,
+} from '../adapters/contract.ts';
 import { fromJson, requireActions, requireFields, toJson } from '../adapters/to-json.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { fieldName } from '../adapters/witnesses.ts';
 import type { LiveSummary } from '../compare/result.ts';
 import { finished } from '../compare/waiting.ts';
 import type { TraceOutcome } from './index.ts';
+import { Omissions } from './omissions.ts';
 import { differences, type PlainDifference, textOf } from './plain-values.ts';
 
 /** How a replay ended. */
@@ -25,6 +38,8 @@ export interface PlainReplayed extends Ending {
   /** The type of the action in each step. */
   readonly taken: readonly string[];
   readonly live: LiveSummary;
+  /** True if a specification has followed the trace. */
+  readonly isFollowed: boolean;
   readonly seconds: number;
 }
 
@@ -32,120 +47,222 @@ export interface PlainReplayed extends Ending {
 export interface Declared {
   readonly constants: Fields;
   readonly actions: readonly Action[];
+  /** The model values that `null` stands for. */
+  readonly nil: readonly string[];
+  /** Set if the specification has followed the trace, and has named its steps. */
+  readonly followed: PlainTrace | undefined;
 }
 
-/** A state of the code, with the actions that led to it. */
+export interface PlainSetting {
+  /** The binding's folder. */
+  readonly root: string;
+  readonly declared?: Declared;
+  warn(text: string): void;
+}
+
+/** A step of the code, linked to the step before it, so that a path grows in constant time. */
+interface Step {
+  /** Undefined for `create`. */
+  readonly action: Action | undefined;
+  /** The position of the state that the step should reach. */
+  readonly target: number;
+  readonly before: Step | undefined;
+}
+
+/** A state of the code, with the step that led to it. */
 interface Reached<Seen = Observation> {
-  readonly path: readonly Action[];
+  readonly step: Step;
   readonly seen: Seen;
 }
 
+/** The actions to try after a step. */
+interface Branch {
+  readonly step: Step;
+  readonly next: readonly Action[];
+}
+
+const CREATE: Step = { action: undefined, target: 0, before: undefined };
+
 /** The replay gives up if more states of the code than this match one state of the trace. */
 const MAX_MATCHES = 200;
+/** The first search after this many steps causes a warning. */
+const LONG_PATH = 200;
 
 const INFERRED = 'the trace does not identify some steps, so any listed action with the right result was accepted';
+const ANEW = 'The code must be deterministic, and `create` must make all state anew';
 
 export class PlainReplay {
   private readonly binding: LiveBinding;
   private readonly file: TraceInFile;
   private readonly trace: PlainTrace;
-  private readonly declared: Declared | undefined;
+  /** The states of the trace, and for a lasso the state that it returns to. */
+  private readonly targets: readonly PlainState[];
+  private readonly setting: PlainSetting;
   private readonly driver: Driver;
   private readonly variables: readonly string[];
+  /** Undefined with a specification, because `conform` would reject a `read` that leaves out fields. */
+  private readonly omissions: Omissions | undefined;
   /** The variables that `read` returns. The first observation decides. */
   private compared: readonly string[] = [];
   private readonly taken: string[] = [];
   private readonly limits: Set<string> = new Set();
+  /** The last step of the system that the driver keeps. */
+  private kept: Step | undefined;
+  private hasWarned = false;
+  private readonly seconds: () => number = stopwatch();
 
-  /** @param root the binding's folder @throws TlaError */
-  constructor(binding: LiveBinding, file: TraceInFile, root: string, declared?: Declared) {
-    if (file.trace.plain === undefined)
+  /** @throws TlaError */
+  constructor(binding: LiveBinding, file: TraceInFile, setting: PlainSetting) {
+    const { root, declared } = setting;
+    const trace = declared?.followed ?? file.trace.plain?.();
+    if (trace === undefined)
       throw usageError(`${file.name} is not ITF, so it needs a specification. Name only the .itf.json files, or use liveBinding`);
     this.binding = binding;
     this.file = file;
-    this.trace = file.trace.plain();
-    this.declared = declared;
-    const [first] = this.trace.states;
+    this.trace = trace;
+    this.setting = setting;
+    const { states, loop } = trace;
+    const [first, back] = [states[0], states[loop ?? -1]];
+    this.targets = back === undefined ? states : [...states, { ...back, action: undefined, picks: {} }];
     this.variables = Object.keys(first?.variables ?? {});
-    const constants = declared?.constants ?? fieldsOf({ ...first?.picks, ...this.trace.constants, ...first?.variables });
+    this.omissions = declared === undefined ? new Omissions(trace, file.name) : undefined;
+    const constants = declared?.constants ?? fieldsOf({ ...first?.picks, ...trace.constants, ...first?.variables });
     this.driver = binding.live.driver({ constants, actions: [], root, timeout: binding.live.timeout });
   }
 
   /** @throws TlaError if the binding does not fit the trace */
   async run(): Promise<PlainReplayed> {
-    const seconds = stopwatch();
-    const ending = await this.follow().finally(() => this.driver.close());
+    // Only a replay that has failed still keeps a system.
+    const ending = await this.follow().finally(() => this.release(true).finally(() => this.driver.close()));
     const { binding, file, taken, compared, driver } = this;
-    const notCompared = this.variables.filter((name) => !compared.includes(name));
+    const notCompared = [...this.variables.filter((name) => !compared.includes(name)), ...(this.omissions?.fields ?? [])];
     const limits = [...this.limits, driver.pending].filter((limit) => limit !== undefined);
     const live = { compared, notCompared, limits, neverTaken: [], deviations: {} };
-    return { ...ending, binding, name: file.name, taken, live, seconds: seconds() };
+    const isFollowed = this.setting.declared?.followed !== undefined;
+    return { ...ending, binding, name: file.name, taken, live, isFollowed, seconds: this.seconds() };
   }
 
   private async follow(): Promise<Ending> {
-    const { states, loop } = this.trace;
-    const back = states[loop ?? -1];
-    const targets = back === undefined ? states : [...states, { ...back, action: undefined, picks: {} }];
     let matches: readonly Reached[] = [];
-    for (const [i, target] of targets.entries()) {
-      const previous = targets[i - 1];
+    let hasChanged = false;
+    for (const [i, target] of this.targets.entries()) {
+      const previous = this.targets[i - 1];
       const named = previous && this.namedAction(target, previous, i);
+      const isAtTarget = ({ seen }: Reached): boolean => this.compare(seen, i).length === 0;
+      hasChanged ||= !matches.every(isAtTarget);
       // A step without a name may change only variables that the code does not have.
-      const unmoved = named === undefined ? matches.filter(({ seen }) => this.compare(seen, target).length === 0) : [];
+      const unmoved = named === undefined ? matches.filter(isAtTarget) : [];
+      const branches = matches.map(({ step, seen }) => ({ step, next: this.actionsFor(seen, named, target, i) }));
+      const only = i === 0 ? CREATE : onlyStep(branches, i);
+      const surprise = only?.before === undefined || only.before === this.kept ? undefined : await this.repeat(only.before);
+      if (surprise !== undefined) return surprise;
       const results: Reached[] = [];
-      for await (const { path, seen } of this.attempts(matches, named, i)) {
-        if (isFailure(seen)) return this.endAt(i, 'divergent', `${stepText(path) ?? 'create'} fails (${seen.error}) on the way to`);
-        results.push({ path, seen });
+      for await (const { step, seen } of this.attempts(only, branches, i)) {
+        if (isFailure(seen)) return this.failed(step, seen);
+        results.push({ step, seen });
       }
-      matches = distinct([...unmoved, ...results.filter(({ seen }) => this.compare(seen, target).length === 0)]);
-      if (matches.length === 0) return this.unreached(results, target, i);
+      matches = distinct([...unmoved, ...results.filter(isAtTarget)]);
+      if (matches.length === 0) return this.unreached(results, i);
       if (matches.length > MAX_MATCHES) return this.endAt(i, 'incomplete', `more than ${MAX_MATCHES} states of the code match`);
-      const action = matches[0]?.path.at(-1);
+      const action = matches[0]?.step.action;
       if (action !== undefined && unmoved.length === 0) this.taken.push(action.type);
     }
-    if (this.taken.length > 0) return { verdict: 'identical', message: undefined };
-    return { verdict: 'incomplete', message: 'the trace has no step that changes a variable of `read`, so nothing was compared' };
+    if (this.taken.length === 0 || (!hasChanged && this.omissions?.fields[0] !== undefined))
+      return { verdict: 'incomplete', message: 'the trace has no step that changes what `read` returns, so nothing was compared' };
+    if (!hasChanged) this.limits.add('in some traces, no step changes what `read` returns');
+    const last = matches[0]?.step ?? CREATE;
+    return (await this.repeat(last)) ?? (await this.repeatUnread(last)) ?? { verdict: 'identical', message: undefined };
   }
 
-  /** Runs each action that may lead to state `i`. */
-  private async *attempts(from: readonly Reached[], named: Action | undefined, i: number): AsyncIterable<Reached<Reply['state']>> {
-    const requests = i === 0 ? [{ path: [], next: [] }] : from.map(({ path, seen }) => ({ path, next: this.actionsFor(seen, named, i) }));
-    for (const request of requests) {
-      const { path } = request;
-      for (const { state, next } of await finished(this.driver.run([{ node: undefined, ...request }]))) {
-        if (i === 0 || isFailure(state)) yield { path, seen: state };
-        for (const { action, seen } of next) yield { path: [...path, action], seen };
-      }
+  /** Runs each action that may lead to state `i`. If there is `only` one, the kept system takes it. */
+  private async *attempts(only: Step | undefined, branches: readonly Branch[], i: number): AsyncIterable<Reached<Reply['state']>> {
+    const seen = only && only.before === this.kept ? await this.advance(only) : undefined;
+    if (only !== undefined && seen !== undefined) return yield { step: only, seen };
+    const searched = i === 0 ? [{ step: CREATE, next: [] }] : branches.filter(({ next }) => next.length > 0);
+    if (i > LONG_PATH && searched.length > 0 && !this.hasWarned) {
+      this.hasWarned = true;
+      this.setting.warn(`${this.file.name}: the step to state ${i + 1} needs a search, which is slow. See "Replay time" in docs/replay.md`);
     }
+    for (const branch of searched) {
+      const { state, next } = await this.fromStart(branch);
+      if (i === 0 || isFailure(state)) yield { step: branch.step, seen: state };
+      for (const { action, seen } of next) yield { step: { action, target: i, before: branch.step }, seen };
+    }
+  }
+
+  private async advance(step: Step): Promise<Reply['state'] | undefined> {
+    const seen = this.driver.advance && (await finished(this.driver.advance(step.action)));
+    this.kept = seen && step;
+    return seen;
+  }
+
+  private async release(hasFailed: boolean): Promise<void> {
+    this.kept = undefined;
+    if (this.driver.release !== undefined) await finished(this.driver.release(hasFailed));
+  }
+
+  /** Runs a branch on new systems. The kept system ends first, because they may need its port or file. */
+  private async fromStart({ step, next }: Branch): Promise<Reply> {
+    await this.release(false);
+    const request = { node: undefined, path: actionsTo(step), next, extraSeconds: Math.floor(2 * this.seconds()) };
+    const [reply] = await finished(this.driver.run([request]));
+    return reply ?? { state: { error: 'no reply' }, next: [] };
+  }
+
+  /** Takes a path again on a new system, which the driver then keeps. @returns the ending if the result is different this time */
+  private async repeat(last: Step): Promise<Ending | undefined> {
+    for (const step of stepsTo(last)) {
+      const seen = await this.advance(step);
+      if (seen === undefined) return undefined;
+      const ending = this.surprise(step, seen, `on a second system. ${ANEW}`);
+      if (ending !== undefined) return ending;
+    }
+    return undefined;
+  }
+
+  /** Takes a path again, and reads only its last state, because a `read` that flushes a buffer could hide a bug. */
+  private async repeatUnread(step: Step): Promise<Ending | undefined> {
+    const { state } = await this.fromStart({ step, next: [] });
+    return this.surprise(step, state, `on a system that was read only at the end. \`read\` must change nothing. ${ANEW}`);
+  }
+
+  private surprise(step: Step, seen: Reply['state'], where: string): Ending | undefined {
+    if (!isFailure(seen) && this.compare(seen, step.target).length === 0) return undefined;
+    const ending = isFailure(seen) ? this.failed(step, seen) : this.unreached([{ step, seen }], step.target);
+    return { ...ending, message: `${ending.message} ${where}` };
   }
 
   private namedAction({ action, picks, variables }: PlainState, previous: PlainState, i: number): Action | undefined {
-    const fields = Object.entries(fieldsOf(picks)).map(([name, value]) => [fieldName(name), value]);
-    if (action !== undefined) return { type: action, ...Object.fromEntries(fields) };
+    if (action !== undefined) return withPicks({ type: action }, picks);
     const actionOf = isTraceBinding(this.binding) ? this.binding.actionOf : undefined;
     try {
-      const given = actionOf?.(fromJson(fieldsOf(variables)), fromJson(fieldsOf(previous.variables)));
-      return given === undefined ? undefined : requireActions(toJson([given], 'The action'), 'The actions')[0];
+      const given = actionOf?.(fromJson(fieldsOf(variables)), fromJson(fieldsOf(previous.variables)), fromJson(fieldsOf(picks)));
+      const [own] = given === undefined ? [] : requireActions(toJson([given], 'The action'), 'The actions');
+      return own && withPicks(own, picks);
     } catch (error) {
       throw new TlaError('config', `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageOf(error)}`);
     }
   }
 
-  private actionsFor(seen: Observation, named: Action | undefined, i: number): readonly Action[] {
-    if (named !== undefined && this.declared === undefined) return [named];
-    const listed = seen.actions ?? this.declared?.actions;
-    if (listed === undefined)
+  private actionsFor(seen: Observation, named: Action | undefined, { picks }: PlainState, i: number): readonly Action[] {
+    const { declared } = this.setting;
+    if (named !== undefined && declared === undefined) return [named];
+    // The specification has named every step but those that repeat a state.
+    if (named === undefined && declared?.followed?.states[i] !== undefined) return [];
+    const listed = seen.actions ?? declared?.actions;
+    if (listed === undefined) {
+      const advice = this.file.trace.vars.includes('mbt::actionTaken') ? ", or use a named action in each branch of Quint's step" : '';
       throw usageError(
-        `${this.file.name} does not name the step to state ${i + 1}. Add \`actionOf\` or \`actions\` to the binding, ` +
-          'or run Quint with --mbt and a named action in each branch of its step',
+        `${this.file.name} does not name the step to state ${i + 1}. Add \`actionOf\` or \`actions\` to the binding${advice}`,
       );
+    }
     const fitting = listed.filter((action) => named === undefined || isInstance(action, named));
     if (named === undefined || fitting.length > 1) this.limits.add(INFERRED);
-    return fitting;
+    return declared === undefined ? fitting.map((action) => withPicks(action, picks)) : fitting;
   }
 
   /** @throws TlaError unless `read` always returns the same variables of the trace */
-  private compare({ variables }: Observation, target: PlainState): readonly PlainDifference[] {
+  private compare({ variables }: Observation, i: number): readonly PlainDifference[] {
     const names = Object.keys(variables).sort();
     const wrong = (rule: string): TlaError =>
       new TlaError('config', `${this.file.name}: \`read\` returns ${names.join(', ') || 'no variable'}, but it must ${rule}`);
@@ -153,12 +270,17 @@ export class PlainReplay {
       throw wrong(`return some of the trace's variables: ${this.variables.join(', ')}`);
     if (this.compared.length === 0) this.compared = names;
     if (names.join() !== this.compared.join()) throw wrong(`always return the same variables: ${this.compared.join(', ')}`);
-    return names.flatMap((name) => differences(target.variables[name], variables[name], name));
+    const leniency = this.omissions ?? this.setting.declared;
+    return names.flatMap((name) => differences(this.targets[i]?.variables[name], variables[name], name, leniency));
   }
 
-  private unreached(results: readonly Reached[], target: PlainState, i: number): Ending {
+  private failed(step: Step, { error }: Failure): Ending {
+    return this.endAt(step.target, 'divergent', `${stepText(step) ?? 'create'} fails (${error}) on the way to`);
+  }
+
+  private unreached(results: readonly Reached[], i: number): Ending {
     const [nearest, other] = results
-      .map(({ path, seen }) => ({ step: stepText(path), differences: this.compare(seen, target) }))
+      .map(({ step, seen }) => ({ step: stepText(step), differences: this.compare(seen, i) }))
       .sort((a, b) => a.differences.length - b.differences.length);
     if (nearest === undefined) return this.endAt(i, 'divergent', 'the binding lists no action for the step to');
     const cause = other === undefined ? `${nearest.step ?? 'create'} does not lead to` : 'no action of the code leads to';
@@ -166,11 +288,33 @@ export class PlainReplay {
   }
 
   private endAt(i: number, verdict: Ending['verdict'], cause: string): Ending {
-    const { lines } = this.file.trace;
+    const { lines, isItf } = this.file.trace;
     const index = i < lines.length ? i : (this.trace.loop ?? 0);
     const line = lines[index] ?? 1;
-    return { verdict, message: `${cause} state ${i + 1} of the trace (line ${line}, ITF index ${index})`, stateNumber: i + 1, line };
+    const place = `line ${line}${isItf === true ? `, ITF index ${index}` : ''}`;
+    return { verdict, message: `${cause} state ${i + 1} of the trace (${place})`, stateNumber: i + 1, line };
   }
+}
+
+/** The step to a state of the trace, if there is just one to try. */
+function onlyStep([branch, other]: readonly Branch[], target: number): Step | undefined {
+  return other === undefined && branch?.next.length === 1 ? { action: branch.next[0], target, before: branch.step } : undefined;
+}
+
+function stepsTo(last: Step): readonly Step[] {
+  const steps: Step[] = [];
+  for (let step: Step | undefined = last; step !== undefined; step = step.before) steps.push(step);
+  return steps.reverse();
+}
+
+function actionsTo(last: Step): readonly Action[] {
+  return stepsTo(last).flatMap(({ action }) => action ?? []);
+}
+
+/** Adds the picks for which an action has no field of its own. */
+function withPicks(action: Action, picks: ItfRecord): Action {
+  const fields = Object.entries(fieldsOf(picks)).map(([name, value]) => [fieldName(name), value] as const);
+  return { ...action, ...Object.fromEntries(fields.filter(([name]) => !Object.hasOwn(action, name))) };
 }
 
 /** True if an action has the name and the parameters that the trace records. */
@@ -188,13 +332,14 @@ function fieldsOf(record: ItfRecord): Fields {
   return requireFields(toJson(record, 'The trace'), 'The trace');
 }
 
-function stepText(path: readonly Action[]): string | undefined {
-  const { type, ...fields } = path.at(-1) ?? { type: undefined };
+function stepText({ action }: Step): string | undefined {
+  const { type, ...fields } = action ?? { type: undefined };
   const parameters = Object.entries<Action[string]>(fields).map(([name, value]) => `${name}: ${textOf(value)}`);
   return parameters.length === 0 ? type : `${type}(${parameters.join(', ')})`;
 }
 
 /** Without a key, only the path identifies a state. */
 function distinct(all: readonly Reached[]): readonly Reached[] {
-  return [...groupBy(all, ({ path, seen }) => seen.key ?? JSON.stringify(path)).values()].map(([first]) => first);
+  if (all.length < 2) return all;
+  return [...groupBy(all, ({ step, seen }) => seen.key ?? JSON.stringify(actionsTo(step))).values()].map(([first]) => first);
 }

@@ -1,7 +1,7 @@
 /** Compares what `read` returns with the values of an ITF trace. As with a specification, the expected value decides how the JSON is read. */
-import { truncate } from '../../support/index.ts';
-import type { ItfValue } from '../../traces/index.ts';
-import { isFields, isList, type Json } from '../adapters/contract.ts';
+import { groupBy, truncate } from '../../support/index.ts';
+import type { ItfRecord, ItfValue } from '../../traces/index.ts';
+import { type Fields, isFields, isList, type Json } from '../adapters/contract.ts';
 import { bigintOf, toJson } from '../adapters/to-json.ts';
 
 /** A place where the code differs from the trace. A side is null if it has no value there. */
@@ -13,13 +13,22 @@ export interface PlainDifference {
 
 type Differences = readonly PlainDifference[];
 
+/** Where the JSON may differ in form from the trace. */
+export interface Leniency {
+  /** True if the JSON, which has other fields of the record, may lack this field and does. */
+  omits?(record: ItfRecord, field: string, json: Fields): boolean;
+  /** The model values that `null` stands for. */
+  readonly nil?: readonly ItfValue[];
+}
+
 const MAX_TEXT = 200;
 
-export function differences(expected: ItfValue | undefined, json: Json | undefined, path: string): Differences {
+export function differences(expected: ItfValue | undefined, json: Json | undefined, path: string, leniency: Leniency = {}): Differences {
   const whole = (): Differences => [
     { path, trace: expected === undefined ? null : textOf(toJson(expected, path)), nearest: json === undefined ? null : textOf(json) },
   ];
   if (expected === undefined || json === undefined) return whole();
+  if (json === null && leniency.nil?.includes(expected) === true) return [];
   const big = bigintOf(json);
   // A number never equals a bigint, because it may have been rounded to that value.
   if (typeof expected !== 'object') return expected === json || expected === big ? [] : whole();
@@ -27,38 +36,54 @@ export function differences(expected: ItfValue | undefined, json: Json | undefin
   // Go writes an empty collection as null.
   const isEmpty = Object.keys(json ?? {}).length === 0;
   const items = isEmpty ? [] : isList(json) ? json : undefined;
-  if (expected instanceof Set) return items === undefined ? whole() : ofSets([...expected], items, path);
-  if (Array.isArray(expected)) return items === undefined ? whole() : ofParts([...expected.entries()], items, path);
-  if (!(expected instanceof Map)) return isFields(json) || isEmpty ? ofParts(Object.entries(expected), json ?? {}, path) : whole();
+  if (expected instanceof Set) return items === undefined ? whole() : ofSets([...expected], items, path, leniency);
+  if (isSequence(expected)) return items === undefined ? whole() : ofParts([...expected.entries()], items, path, leniency);
+  if (!(expected instanceof Map)) {
+    if (isEmpty) return ofParts(Object.entries(expected), {}, path, leniency);
+    if (!isFields(json)) return whole();
+    const shown = Object.entries(expected).filter(([field]) => leniency.omits?.(expected, field, json) !== true);
+    return ofParts(shown, json, path, leniency);
+  }
   const entries = [...expected];
-  if (items === undefined) return entries.some(([key]) => typeof key === 'object') ? whole() : ofParts(entries, json ?? {}, path);
+  if (items === undefined) return entries.some(([key]) => typeof key === 'object') ? whole() : ofParts(entries, json ?? {}, path, leniency);
   const first = [0, 1].find((start) => entries.every((_, i) => expected.has(start + i)));
-  if (first === undefined) return ofSets(entries, items, path);
-  return ofParts(entries, Object.fromEntries(items.map((item, i) => [first + i, item])), path);
+  if (first === undefined) return ofSets(entries, items, path, leniency);
+  return ofParts(entries, Object.fromEntries(items.map((item, i) => [first + i, item])), path, leniency);
 }
 
-function ofParts(entries: readonly (readonly [ItfValue, ItfValue])[], json: object, path: string): Differences {
+export function isSequence(value: ItfValue): value is readonly ItfValue[] {
+  return Array.isArray(value);
+}
+
+function ofParts(entries: readonly (readonly [ItfValue, ItfValue])[], json: object, path: string, leniency: Leniency): Differences {
   const expected = new Map(entries.map(([key, value]) => [String(key), value]));
   const actual = new Map<string, Json>(Object.entries(json));
   return [...new Set([...expected.keys(), ...actual.keys()])].flatMap((key) =>
-    differences(expected.get(key), actual.get(key), /^[A-Za-z_]\w*$/.test(key) ? `${path}.${key}` : `${path}[${key}]`),
+    differences(expected.get(key), actual.get(key), /^[A-Za-z_]\w*$/.test(key) ? `${path}.${key}` : `${path}[${key}]`, leniency),
   );
 }
 
-function ofSets(elements: readonly ItfValue[], items: readonly Json[], path: string): Differences {
-  // Looking up the same text first avoids comparing all pairs.
-  const byText = new Map(items.map((item, i) => [JSON.stringify(item), i]));
+function ofSets(elements: readonly ItfValue[], items: readonly Json[], path: string, leniency: Leniency): Differences {
+  // Looking up the same text first avoids comparing all pairs. The text has the fields of the first item, in one order.
+  const fields = [...new Set(fieldsIn(items[0]))];
+  const byText = groupBy([...items.keys()], (i) => JSON.stringify(items[i], fields));
   const unmatched = new Set(items.keys());
-  const fits = (element: ItfValue, i: number): boolean => differences(element, items[i], '').length === 0;
+  const fits = (element: ItfValue, i: number): boolean => differences(element, items[i], '', leniency).length === 0;
   const missing = elements.filter((element) => {
-    const same = byText.get(JSON.stringify(toJson(element, path))) ?? -1;
-    return !unmatched.delete(unmatched.has(same) && fits(element, same) ? same : ([...unmatched].find((i) => fits(element, i)) ?? -1));
+    const isMatch = (i: number): boolean => unmatched.has(i) && fits(element, i);
+    const alike = byText.get(JSON.stringify(toJson(element, path), fields));
+    return !unmatched.delete(alike?.find(isMatch) ?? [...unmatched].find(isMatch) ?? -1);
   });
   const placeOf = (i: number): string => `${elements.some((element) => fits(element, i)) ? 'a duplicate' : 'an'} element of ${path}`;
   return [
     ...missing.flatMap((element) => differences(element, undefined, `an element of ${path}`)),
     ...[...unmatched].flatMap((i) => differences(undefined, items[i], placeOf(i))),
   ];
+}
+
+function fieldsIn(json: Json | undefined): readonly string[] {
+  if (isList(json)) return json.flatMap(fieldsIn);
+  return isFields(json) ? [...Object.keys(json), ...Object.values(json).flatMap(fieldsIn)] : [];
 }
 
 export function textOf(json: Json): string {

@@ -4,8 +4,8 @@ import { basename } from 'node:path';
 import { type ActionLabel, type AuditMode, type Counted, type Model, orUndefined, TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
-import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';
-import { isLive } from '../adapters/binding.ts';
+import type { OpenTrace, PlainTrace, RecordedTrace } from '../../traces/index.ts';
+import { isLive, type LiveBinding } from '../adapters/binding.ts';
 import { Steps } from '../adapters/steps.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { Values } from '../adapters/values.ts';
@@ -97,7 +97,7 @@ export class Session {
       throw usageError(`No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`);
     return [
       ...(await inTurn(fitting, (candidates) => this.replayWith(candidates, file))),
-      ...(await inTurn(plain, (binding) => new PlainReplay(binding, file, catalogue.root).run())),
+      ...(await inTurn(plain, (binding) => new PlainReplay(binding, file, { root: catalogue.root, warn: this.warn }).run())),
     ];
   }
 
@@ -124,7 +124,12 @@ export class Session {
   private async replayWith({ configs, listed, others }: Candidates, file: TraceInFile): Promise<Replayed | PlainReplayed> {
     const run = (one: Decoded): Promise<Replayed> => this.run(configs, one, file);
     const own = decodedFor(listed(), file);
-    if (own.length === 0 && hasVariables(configs.base, file.trace) && hasLargeInteger(file.trace)) return this.runPlain(listed(), file);
+    if (own.length === 0 && hasVariables(configs.base, file.trace) && hasLargeInteger(file.trace)) return this.runLarge(listed(), file);
+    const binding = listed()[0]?.about.selected.binding;
+    if (binding !== undefined && isLive(binding) && binding.live.replay === 'recorded') {
+      if (own.length === 0) throw unreadable(listed(), file, undefined);
+      return this.runRecorded(binding, own, file);
+    }
     const isOnlyChoice = (this.wanted.model ?? this.wanted.config) !== undefined || !hasVariables(configs.base, file.trace);
     const fitting = isOnlyChoice ? own.slice(0, 1) : fittingOf(own);
     const rest = fitting.length > 0 ? [] : decodedFor(others(), file);
@@ -146,16 +151,31 @@ export class Session {
   }
 
   /** Replays a trace that the evaluator cannot hold. The model supplies only the constants and the actions. */
-  private runPlain([on, other]: readonly ReplayModel[], file: TraceInFile): Promise<PlainReplayed> {
+  private runLarge([on, other]: readonly ReplayModel[], file: TraceInFile): Promise<PlainReplayed> {
     const cause = `${file.name} has an integer that does not fit into 32 bits, TLC's range`;
     const binding = on?.about.selected.binding;
     if (on === undefined || binding === undefined || !isLive(binding) || binding.relation === 'refines')
       throw usageError(`${cause}. To replay it without the specification, use traceBinding from lockstep-consensus/live`);
     if (other !== undefined) throw usageError(`${cause}, so its model cannot be inferred; name it with --model or --config`);
     this.warn(`${cause}, so the code is compared with the trace alone, and not with ${on.about.spec}`);
+    return this.runPlain(binding, on, file, undefined);
+  }
+
+  /** Runs only the steps of a trace, on the first model that allows it. */
+  private runRecorded(binding: LiveBinding, models: readonly Decoded[], file: TraceInFile): Promise<PlainReplayed> {
+    const [one] = fittingOf(models.filter(({ on }) => hasVariables(on.about.model, file.trace)));
+    if (one !== undefined) return this.runPlain(binding, one.on, file, one.on.plain(one.trace, one.match()));
+    const state = Math.max(...models.map(({ match }) => match().steps.length)) + 1;
+    throw usageError(
+      `${file.name} does not fit the specification at state ${state}. Name its configuration with --config, or remove \`replay: 'recorded'\` to see why`,
+    );
+  }
+
+  private runPlain(binding: LiveBinding, on: ReplayModel, file: TraceInFile, followed: PlainTrace | undefined): Promise<PlainReplayed> {
     const values = new Values(on.about.model);
     const actions = new Steps(on.program(), values).all.map(({ action }) => action);
-    return new PlainReplay(binding, file, this.wanted.catalogue.root, { constants: values.constants(), actions }).run();
+    const declared = { constants: values.constants(), actions, nil: values.nilNames(), followed };
+    return new PlainReplay(binding, file, { root: this.wanted.catalogue.root, declared, warn: this.warn }).run();
   }
 
   private async run(configs: Configs, { on, trace }: Decoded, file: TraceInFile): Promise<Replayed> {

@@ -60,7 +60,7 @@ export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: 
 
 const MAX_DIFFERENCES = 20;
 
-function plainReport({ binding, taken, live, seconds, nearest, ...outcome }: PlainReplayed): ModelReport {
+function plainReport({ binding, taken, live, seconds, nearest, isFollowed, ...outcome }: PlainReplayed): ModelReport {
   const { name, verdict, stateNumber = 0 } = outcome;
   const { step, differences = [] } = nearest ?? {};
   const message = outcome.message && `${name}: ${outcome.message}`;
@@ -79,7 +79,7 @@ function plainReport({ binding, taken, live, seconds, nearest, ...outcome }: Pla
   return {
     ...emptyReport(`${binding.protocol} (traces only)`, ''),
     tracesOnly: true,
-    bounds: 'No specification was evaluated.',
+    bounds: isFollowed ? "Only the recorded steps were run, because of `replay: 'recorded'`." : 'No specification was evaluated.',
     result: { verdict, message, complete: false, states: steps + 1, transitions: steps, depth: steps + 1, actions, seconds, live },
     traces: [{ ...outcome, steps, failure, details: message === undefined ? '' : `${lines.join('\n')}\n` }],
   };

@@ -34,7 +34,7 @@ export interface TracesReplayed {
   readonly traces: readonly { readonly name: string; readonly model: string; readonly steps: number }[];
   /** The entries of folders that contain no trace. */
   readonly leftOut: readonly LeftOut[];
-  /** Set if a trace was replayed without a specification. It states what was compared, and what was not. */
+  /** Set if the code was compared only with the states of a trace. It states what was compared, and what was not. */
   readonly claim?: string;
 }
 
@@ -101,7 +101,7 @@ function refusalOf(report: ModelReport): Refusal {
   const [trace] = report.traces;
   if (report.tracesOnly === true)
     throw new Error(
-      `${trace?.name} was replayed without a specification, which expectRefusal needs to tell a refusal from a bug in the code`,
+      `${trace?.name} was replayed without a specification's guards, which expectRefusal needs to tell a refusal from a bug in the code`,
     );
   if (trace?.verdict === 'identical')
     throw new Error(`${trace.name} was not refused: the code takes all its ${trace.steps} steps in ${report.name}`);

@@ -100,7 +100,7 @@ type session[C, S, A any] struct {
 	constants func() C
 	actions   map[string]func() A // decoders by JSON text, because the same actions recur in most requests
 	world     World
-	kept      S // the system of a node of the Raft kit
+	kept      S // the system that follows a trace, or is a node of the Raft kit
 }
 
 // hasPending is set once a goroutine has outlived the wait for it. Waiting again in every replay would take too long.
@@ -173,6 +173,7 @@ type request struct {
 type reply struct {
 	Lockstep int    `json:"lockstep"`
 	Error    string `json:"error,omitempty"`
+	Keeps    bool   `json:"keeps,omitempty"`
 	State    *seen  `json:"state,omitempty"`
 	Next     any    `json:"next,omitempty"`
 	Kept     *seen  `json:"kept,omitempty"`
@@ -212,6 +213,7 @@ func (a Adapter[C, S, A]) serve(in io.Reader, out io.Writer) error {
 		default:
 			s = &session[C, S, A]{Adapter: a, constants: decoder[C]("the constants", r.Constants)}
 			answer.Error = attempt(func() { s.constants() })
+			answer.Keeps = answer.Error == ""
 		}
 		if hasPending.Load() {
 			answer.Pending = "a goroutine"

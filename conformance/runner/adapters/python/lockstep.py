@@ -98,7 +98,7 @@ class Adapter(Generic[System]):
         if hello.get("lockstep") != VERSION:
             reply(f',"error":"this library supports version {VERSION}, not version {hello.get("lockstep")}"')
             return
-        reply("")
+        reply(',"keeps":true')
         session = _Session(self, hello["constants"])
         nodes: dict[str, _Node[System]] = {}
         for request in requests:
@@ -226,18 +226,18 @@ class _PicklingWorld(World):
 
 
 class _Node(_Session[System]):
-    """Keeps the system of one node of the Raft kit between requests."""
+    """Keeps a system between requests: a node of the Raft kit, or the unnamed system that follows a trace."""
 
     def answer(self, request: dict[str, Any]) -> str:
         report: dict[str, Any] = {}
         try:
             if "create" in request:
-                self.world = _PicklingWorld()
+                self.world = _PicklingWorld() if request["node"] else World()
                 self.world.node = request["node"]
                 self.system = self.reach([], report)
             else:
                 step = request["step"]
-                if "payload" in step:
+                if request["node"] and "payload" in step:
                     step.update(pickle.loads(bytes.fromhex(step["payload"])))
                 report = self.record(self.system, step)
             return f',"kept":{self.observe(self.system, report)}'

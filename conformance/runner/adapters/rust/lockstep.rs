@@ -142,7 +142,7 @@ pub fn serve<S: Adapter>() -> io::Result<()> {
         Ok(constants) => constants,
         Err(error) => return reply(&format!(",\"error\":{}", json!(error))),
     };
-    reply("")?;
+    reply(",\"keeps\":true")?;
     let threads = Threads { before: Threads::count(), seen: Cell::new(false), pending: Cell::new(false) };
     let mut nodes = HashMap::new();
     for line in lines {
@@ -202,7 +202,7 @@ fn observe<S: Adapter>(system: &S, constants: &S::Constants, report: World, thre
     serde_json::to_string(&seen).map_err(|error| format!("cannot encode the variables or actions: {error}"))
 }
 
-/// Creates the system of a node of the Raft kit, or takes a step on it.
+/// Creates the system that follows a trace or is a node of the Raft kit, or takes a step on it.
 fn keep<S: Adapter>(nodes: &mut HashMap<String, (S, S::Constants)>, request: &Request, threads: &Threads) -> Result<String, String> {
     let mut world = World::new(&request.node, true);
     if let Some(constants) = &request.create {

@@ -6,7 +6,7 @@ import { LANGUAGES } from '../../../../conformance/workflows/init/language.ts';
 import { Folder } from '../../cli/support.ts';
 import { realToolchain } from '../../engines/real.ts';
 import { REPLAY_CASES } from './replay-cases.ts';
-import { runIn } from './toolchains.ts';
+import { runIn, TOOLCHAIN_ENV } from './toolchains.ts';
 
 const scripted = (name: string): string => readFileSync(new URL(`scripted/${name}`, import.meta.url), 'utf8');
 const libraryFolder = (language: string): string =>
@@ -74,7 +74,7 @@ describe.each(LANGUAGES)('%s', (language) => {
       ],
     };
     expect(replies).toEqual([
-      { lockstep: 1 },
+      { lockstep: 1, keeps: true },
       {
         lockstep: 1,
         state: { variables },
@@ -94,7 +94,7 @@ describe.each(LANGUAGES)('%s', (language) => {
     ];
     const seen = (x: number, y: number, key: string): object => ({ variables: { x, y }, key, actions: [{ type: 'Name' }] });
     expect(ask([HELLO, { path: [], next }], { OPTIONAL: '1' })).toMatchObject([
-      { lockstep: 1 },
+      { lockstep: 1, keeps: true },
       { state: seen(0, 0, 'copies: 0'), next: [seen(1, 0, 'copies: 1'), seen(0, 1, 'copies: 1')] },
     ]);
   });
@@ -116,6 +116,25 @@ describe.each(LANGUAGES)('%s', (language) => {
     ];
     const [, ...replies] = ask([HELLO, ...exchanges.map(([request]) => ({ ...request, path: [], next: [] }))]);
     expect(replies).toEqual(exchanges.map(([, kept]) => ({ lockstep: 1, kept })));
+  });
+
+  it('a program under test follows a trace of 3,000 steps on one system, also if its actions have a field named payload', async (ctx) => {
+    realToolchain(ctx, language);
+    const some = (value: unknown): object => ({ tag: 'Some', value });
+    const states = Array.from({ length: 3001 }, (_, i) => ({
+      x: 2 ** 52 + i,
+      'mbt::actionTaken': 'Set',
+      'mbt::nondetPicks': { payload: some('text'), [i === 0 ? 'initial' : 'set']: some({ x: 2 ** 52 + i }) },
+    }));
+    folder.write({
+      'long.itf.json': JSON.stringify({ vars: Object.keys(states[0] ?? {}), states }),
+      'binding.json': JSON.stringify({
+        spec: null,
+        command: ['env', ...Object.entries(TOOLCHAIN_ENV).map((pair) => pair.join('=')), ...command],
+      }),
+    });
+    // A search would cause a warning.
+    expect(await folder.run(['replay', 'long.itf.json', '--workers', '1'])).toMatchObject({ code: 0, err: '' });
   });
 
   it('a program under test tells the checker if an action leaves a thread or goroutine running', (ctx) => {

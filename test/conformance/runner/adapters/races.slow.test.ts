@@ -213,3 +213,22 @@ test("a binding's `read` function that never returns is reported as an error in 
     'It must not wait for a lock or another call',
   );
 });
+
+test('a race whose wrapped call has a new argument on each system names that call, and advises only what concurrency allows', async () => {
+  let folders = 0;
+  const { verdict, claim } = await check(folder, {
+    spec: 'Bank.tla',
+    concurrency: 2,
+    key: () => '',
+    create(_, { wrap }) {
+      const row = { balance: 0 };
+      const save = wrap('save', (_path: string) => Object.assign(row, { balance: Math.min(2, row.balance + 1) }));
+      return { row, save, path: `folder ${folders++}` };
+    },
+    act: ({ save, path }) => save(path),
+    read: ({ row }) => row,
+  });
+  expect(verdict).toBe('incomplete');
+  expect(claim).toMatch(/They differ in the wrapped call save\('folder \d+'\)\. The arguments and results of wrapped calls/);
+  expect(claim).not.toMatch(/variants|clock/);
+});

@@ -1,0 +1,232 @@
+/** Replays that take each step of a trace a constant number of times. */
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { Random } from '../../../../conformance/checker/index.ts';
+import { type Action, liveBinding, traceBinding, UNCHANGED, type World } from '../../../../conformance/runner/adapters/index.ts';
+import { expectRefusal, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
+import { SEED } from '../../../seed.ts';
+import { module, project } from '../adapters/support.ts';
+import { quintTrace, type State } from './itf.ts';
+
+const folder = project();
+const root = folder.path;
+
+const upTo = (steps: number): readonly State[] => Array.from({ length: steps + 1 }, (_, x) => ['Add', { x }]);
+
+type Counter = { x: number; readonly number: number };
+
+/** A counter that counts the runner's calls, and fails if two systems exist at once. */
+function counted(act: (c: Counter, action: Action, world: World) => unknown = (c) => c.x++) {
+  const calls = { create: 0, act: 0, read: 0, teardown: 0 };
+  const code = {
+    create(): Counter {
+      if (calls.create > calls.teardown) throw new Error('the file is in use');
+      return { x: 0, number: ++calls.create };
+    },
+    act(c: Counter, action: Action, world: World): unknown {
+      calls.act++;
+      return act(c, action, world);
+    },
+    read({ x }: Counter): object {
+      calls.read++;
+      return { x };
+    },
+    teardown: () => calls.teardown++,
+  };
+  return { calls, code };
+}
+
+describe('a trace binding', () => {
+  test.each([10, 2000])('takes %i named steps three times, on one system at a time', async (steps) => {
+    const { calls, code } = counted();
+    expect((await expectReplay(traceBinding(code), quintTrace(folder, upTo(steps)))).traces).toMatchObject([{ steps }]);
+    expect(calls).toEqual({ create: 3, act: 3 * steps, read: 2 * steps + 3, teardown: 3 });
+  });
+
+  test.each<[string, (c: Counter) => unknown, string]>([
+    ['a wrong value', (c) => (c.x += c.x === 40 ? 2 : 1), 'Add does not lead to state 42'],
+    ['an exception', async (c) => c.x++ === 40 && Promise.reject(new Error('full')), 'Add fails (full) on the way to state 42'],
+    ['an action that never returns', (c) => c.x++ === 40 && new Promise(() => {}), 'did not return'],
+  ])('stops at %s, and tears the system down', async (_, act, message) => {
+    const { calls, code } = counted(act);
+    await expect(expectReplay(traceBinding({ ...code, timeout: 0.05 }), quintTrace(folder, upTo(50)))).rejects.toThrow(message);
+    expect(calls).toMatchObject({ create: 1, act: 41, teardown: 1 });
+  });
+
+  test('tears the system down after a mistake in the binding', async () => {
+    const { calls, code } = counted();
+    const read = ({ x }: Counter): object => (x < 5 ? { x } : {});
+    await expect(expectReplay(traceBinding({ ...code, read }), quintTrace(folder, upTo(9)))).rejects.toThrow('returns no variable');
+    expect(calls.teardown).toBe(1);
+  });
+
+  test('reports a teardown that fails', async () => {
+    const binding = traceBinding({ ...counted().code, teardown: () => Promise.reject(new Error('busy')) });
+    await expect(expectReplay(binding, quintTrace(folder, upTo(2)))).rejects.toThrow('`teardown` must work in every state');
+  });
+
+  test('notices code that differs on the second system, even if the last state is right', async () => {
+    const { code } = counted((c) => (c.x += c.number === 2 ? ([2, 0][c.x / 2] ?? 1) : 1));
+    await expect(expectReplay(traceBinding(code), quintTrace(folder, upTo(2)))).rejects.toThrow(/state 2 .* on a second system/);
+  });
+
+  test('notices a create that keeps the state of an earlier system', async () => {
+    const shared = { x: 0 };
+    const binding = traceBinding({ create: () => shared, act: (c) => c.x++, read: (c) => c });
+    await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow(/create does not lead.*make all state anew/);
+  });
+
+  test('notices a lost write that reading after every step would hide', async () => {
+    const binding = traceBinding({
+      create: () => ({ x: 0, buffer: 0 }),
+      act: (c) => Object.assign(c, { buffer: 1 }),
+      read: (c) => ({ x: Object.assign(c, { x: c.x + c.buffer, buffer: 0 }).x }),
+    });
+    await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow('read only at the end');
+  });
+
+  test('returns to one system after an unnamed step, and warns about the search', async () => {
+    const { calls, code } = counted((c, { type }) => (c.x += type === 'Add' ? 1 : 5));
+    const binding = traceBinding({ ...code, actions: () => [{ type: 'Jump' }, { type: 'Add' }] });
+    const warning = new Promise((resolve) => process.once('warning', resolve));
+    await expectReplay(binding, quintTrace(folder, upTo(1000).with(300, ['', { x: 300 }])));
+    expect(calls.act).toBeLessThan(4500);
+    expect(String(await warning)).toContain('the step to state 301 needs a search');
+  });
+
+  test('follows a choice whose effect shows only in a later step', async () => {
+    const binding = traceBinding({
+      create: () => ({ x: 0, next: 1 }),
+      act: (c, _, { choose }) => Object.assign(c, { x: c.x + c.next, next: c.x === 0 ? choose([1, 7]) : 1 }),
+      read: ({ x }) => ({ x }),
+    });
+    const trace = (x: number): string => quintTrace(folder, [...upTo(1), ['Add', { x }], ['Add', { x: x + 1 }]]);
+    await expectReplay(binding, trace(8));
+    await expect(expectReplay(binding, trace(9))).rejects.toThrow('no action of the code leads to state 3');
+  });
+
+  test.each(Array.from({ length: 40 }, (_, i) => SEED + i))('finds exactly the planted bug in the combination of seed %i', async (seed) => {
+    const random = new Random(seed);
+    const flip = (): boolean => random.below(2) === 0;
+    const [isAsync, hasActionOf, hasChoices, hasUnnamed, hasCopy, hasKey] = [flip(), flip(), flip(), flip(), flip(), flip()];
+    const states: State[] = [['init', { s: { sum: 0, steps: 0, note: 'new', reply: 'none' } }]];
+    const totals = { sum: 0, steps: 0, reply: 'none' };
+    while (totals.steps < 25) {
+      const [type, n] = [flip() ? 'Add' : 'Get', 1 + random.below(3)];
+      Object.assign(totals, { steps: totals.steps + 1 }, type === 'Add' ? { sum: totals.sum + n } : { reply: `sum ${totals.sum}` });
+      states.push([hasUnnamed && flip() ? '' : type, { s: { ...totals, note: type } }, type === 'Add' ? { n } : {}]);
+    }
+    const [bugAt, isInReply] = [1 + random.below(25), flip()];
+    const bindingWith = (wrong: number) =>
+      traceBinding<{ sum: number; steps: number }>({
+        create: () => ({ sum: 0, steps: 0 }),
+        act(s, { type, n = 0 }, { choose }) {
+          s.steps += hasChoices && s.steps % 5 === 0 ? choose([9, 1]) : 1;
+          s.sum += Number(n) + (s.steps === wrong && !isInReply ? 100 : 0);
+          const reply = s.steps === wrong && isInReply ? undefined : type === 'Get' ? `sum ${s.sum}` : UNCHANGED;
+          return isAsync ? Promise.resolve(reply) : reply;
+        },
+        read: (s) => ({ s }),
+        returns: { variable: 's.reply', initial: 'none' },
+        ...(hasActionOf
+          ? { actionOf: (_state, _previous, picks) => ({ type: 'n' in picks ? 'Add' : 'Get' }) }
+          : { actions: () => [{ type: 'Add' }, { type: 'Get' }] }),
+        ...(hasCopy && { copy: (s) => ({ ...s }) }),
+        ...(hasKey && { key: () => '' }),
+      });
+    const trace = quintTrace(folder, states);
+    expect((await expectReplay(bindingWith(-1), trace)).claim).toMatch(/25 steps.*leaves them out: s\.note\./);
+    await expect(expectReplay(bindingWith(bugAt), trace)).rejects.toThrow(`to state ${bugAt + 1} of the trace`);
+  });
+});
+
+describe("Quint's picks", () => {
+  const trace = (): string => quintTrace(folder, [...upTo(0), ['', { x: 4 }, { n: 4, type: 'coin' }]]);
+  const { code } = counted((c, { n, type_ }) => (c.x += type_ === 'coin' ? Number(n) : 0));
+
+  test('reach actionOf, and become fields of its action unless it has its own', async () => {
+    await expectReplay(traceBinding({ ...code, actionOf: (_, __, { type }) => (type === 'coin' ? { type: 'Add' } : undefined) }), trace());
+    await expect(expectReplay(traceBinding({ ...code, actionOf: () => ({ type: 'Add', n: 3 }) }), trace())).rejects.toThrow('code has 3');
+  });
+
+  test('become fields of a listed action', async () => {
+    await expectReplay(traceBinding({ ...code, actions: () => [{ type: 'Add' }] }), trace());
+  });
+
+  test('are not advised for a trace without them, which may come from quint test', async () => {
+    await expect(expectReplay(traceBinding(code), trace())).rejects.toThrow("each branch of Quint's step");
+    folder.write({ 'test.itf.json': JSON.stringify({ vars: ['x'], states: [{ x: 0 }, { x: 1 }] }) });
+    await expect(expectReplay(traceBinding(code), join(root, 'test.itf.json'))).rejects.toThrow(/`actions` to the binding$/);
+  });
+});
+
+describe("a live binding with replay: 'recorded'", () => {
+  const spec = `CONSTANTS Client, Nil
+VARIABLES holder, past
+Init == holder = Nil /\\ past = [count |-> 0, who |-> {}]
+Take(c) == holder = Nil /\\ holder' = c /\\ past' = [count |-> past.count + 1, who |-> past.who \\cup {c}]
+Drop == holder # Nil /\\ holder' = Nil /\\ UNCHANGED past
+Next == Drop \\/ \\E c \\in Client : Take(c)`;
+  folder.write(module('Lock', spec, 'Client = {a, b} Nil = Nil'));
+
+  /** A trace without names, whose sets look like sequences. It repeats each state in which the lock is free. */
+  function turns(count: number, last = 'b'): string {
+    const states = [{ holder: 'Nil', past: { count: 0, who: [] as string[] } }];
+    for (let i = 1; i <= count; i++) {
+      const past = { count: i, who: i < count ? ['a'] : ['a', 'b'] };
+      states.push({ holder: i < count ? 'a' : last, past }, { holder: 'Nil', past }, { holder: 'Nil', past });
+    }
+    folder.write({ 'turns.ndjson': states.map((state) => JSON.stringify(state)).join('\n') });
+    return join(root, 'turns.ndjson');
+  }
+
+  /** The code lacks the guard of Take. */
+  function lock(more: object = {}, lostAt = -1) {
+    const calls = { act: 0 };
+    const binding = liveBinding({
+      spec: 'Lock.tla',
+      replay: 'recorded',
+      create: (): { holder: unknown; past: { count: number; who: Set<unknown> } } => ({ holder: null, past: { count: 0, who: new Set() } }),
+      act(s, { type, c }) {
+        calls.act++;
+        s.holder = c;
+        if (type === 'Take' && s.past.count !== lostAt) s.past = { count: s.past.count + 1, who: s.past.who.add(c) };
+      },
+      read: (s) => s,
+      ...more,
+    });
+    return { calls, binding };
+  }
+
+  test('takes each step three times, and says that it has not checked the guards', async () => {
+    const { calls, binding } = lock();
+    const { claim } = await expectReplay(binding, turns(300), { root });
+    expect(claim).toMatch(/^TESTED 1 trace, 600 steps.*Not checked:.*whether the code refuses.*Only the recorded steps were run/);
+    expect(calls.act).toBe(1800);
+  });
+
+  test('finds a wrong effect', async () => {
+    await expect(expectReplay(lock({}, 8).binding, turns(9), { root })).rejects.toThrow('Take(c: "b") does not lead to state 26');
+  });
+
+  test('finds the missing guard without the option', async () => {
+    await expect(expectReplay(lock({ replay: undefined }).binding, turns(2), { root })).rejects.toThrow('the specification does not');
+  });
+
+  test('rejects a trace that the specification does not allow', async () => {
+    await expect(expectReplay(lock().binding, turns(2, 'a'), { root })).rejects.toThrow('does not fit the specification at state 5');
+  });
+
+  test('compares every nested field, as conform does', async () => {
+    const read = ({ past }: { past: { count: number } }): object => ({ past: { count: past.count } });
+    await expect(expectReplay(lock({ read }).binding, turns(2), { root })).rejects.toThrow(
+      'past.who: the trace has [], the code has nothing',
+    );
+  });
+
+  test('cannot serve expectRefusal, or code that reports its steps', async () => {
+    await expect(expectRefusal(lock({}, 0).binding, turns(2), { root })).rejects.toThrow('expectRefusal needs');
+    expect(() => lock({ relation: 'refines' })).toThrow('replay cannot be combined');
+    expect(() => lock({ concurrency: 2 })).toThrow('replay cannot be combined');
+  });
+});
