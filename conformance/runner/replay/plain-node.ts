@@ -7,16 +7,7 @@ import type { TraceInFile } from '../../engines/index-node.ts';
 import { groupBy, messageOf, stopwatch } from '../../support/index.ts';
 import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding.ts';
-import {
-  type Action,
-  type Driver,
-  type Failure,
-  type Fields,
-  isFailure,
-  isList,
-  type Observation,
-  type Reply,
-} from '../adapters/contract.ts';
+import { type Action, type Driver, type Failure, type Fields, isFailure, type Observation, type Reply } from '../adapters/contract.ts';
 import { fromJson, requireActions, requireFields, toJson } from '../adapters/to-json.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { fieldName } from '../adapters/witnesses.ts';
@@ -24,7 +15,7 @@ import type { LiveSummary } from '../compare/result.ts';
 import { finished } from '../compare/waiting.ts';
 import type { TraceOutcome } from './index.ts';
 import { Omissions } from './omissions.ts';
-import { differences, type PlainDifference, textOf } from './plain-values.ts';
+import { differences, isSequence, type PlainDifference, textOf } from './plain-values.ts';
 
 /** How a replay ended. */
 interface Ending extends Pick<TraceOutcome, 'verdict' | 'message' | 'stateNumber' | 'line'> {
@@ -244,7 +235,7 @@ export class PlainReplay {
     }
   }
 
-  private actionsFor(seen: Observation, named: Action | undefined, { picks }: PlainState, i: number): readonly Action[] {
+  private actionsFor(seen: Observation, named: Action | undefined, target: PlainState, i: number): readonly Action[] {
     const { declared } = this.setting;
     if (named !== undefined && declared === undefined) return [named];
     // The specification has named every step but those that repeat a state.
@@ -256,9 +247,11 @@ export class PlainReplay {
         `${this.file.name} does not name the step to state ${i + 1}. Add \`actionOf\` or \`actions\` to the binding${advice}`,
       );
     }
-    const fitting = listed.filter((action) => named === undefined || isInstance(action, named));
-    if (named === undefined || fitting.length > 1) this.limits.add(INFERRED);
-    return declared === undefined ? fitting.map((action) => withPicks(action, picks)) : fitting;
+    const instances = named === undefined || declared === undefined ? listed : instancesOf(target, listed, declared);
+    // An action that the specification does not list may take any step.
+    const fitting = instances.length > 0 ? instances : listed.filter(({ type }) => !declared?.actions.some((step) => step.type === type));
+    if (named === undefined || instances.length !== 1) this.limits.add(INFERRED);
+    return declared === undefined ? fitting.map((action) => withPicks(action, target.picks)) : fitting;
   }
 
   /** @throws TlaError unless `read` always returns the same variables of the trace */
@@ -317,15 +310,17 @@ function withPicks(action: Action, picks: ItfRecord): Action {
   return { ...action, ...Object.fromEntries(fields.filter(([name]) => !Object.hasOwn(action, name))) };
 }
 
-/** True if an action has the name and the parameters that the trace records. */
-function isInstance({ type, ...fields }: Action, { type: name, parameters, ...picks }: Action): boolean {
-  const agree = (a: unknown, b: unknown): boolean => a === undefined || b === undefined || JSON.stringify(a) === JSON.stringify(b);
-  const given = isList(parameters) ? parameters : [];
-  return (
-    type === name &&
-    Object.values(fields).every((value, i) => agree(value, given[i])) &&
-    Object.keys(picks).every((key) => agree(picks[key], fields[key]))
-  );
+/** The actions with the name and the parameters that a state records. */
+function instancesOf({ action, picks }: PlainState, listed: readonly Action[], declared: Declared): readonly Action[] {
+  const { parameters = [], ...named } = picks;
+  const [, ...names] = Object.keys(declared.actions.find(({ type }) => type === action) ?? {});
+  const recorded = [
+    ...(isSequence(parameters) ? parameters : []).map((value, i) => [names[i] ?? '', value] as const),
+    ...Object.entries(named).map(([name, value]) => [fieldName(name), value] as const),
+  ];
+  const agrees = (one: Action): boolean =>
+    recorded.every(([name, value]) => one[name] === undefined || differences(value, one[name], name, declared).length === 0);
+  return listed.filter((one) => one.type === action && agrees(one));
 }
 
 function fieldsOf(record: ItfRecord): Fields {

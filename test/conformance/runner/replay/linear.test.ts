@@ -209,6 +209,28 @@ Next == Drop \\/ \\E c \\in Client : Take(c)`;
     await expect(expectReplay(lock({}, 8).binding, turns(9), { root })).rejects.toThrow('Take(c: "b") does not lead to state 26');
   });
 
+  test('passes records and sets as arguments, and searches for an argument that depends on the state', async () => {
+    const inbox = `VARIABLES msgs, sum
+Init == msgs = {} /\\ sum = 0
+Send(m) == msgs' = msgs \\cup {m} /\\ UNCHANGED sum
+Handle(m) == msgs' = msgs \\ {m} /\\ sum' = sum + m.n
+Next == (\\E m \\in [to : {{"b", "a"}}, n : 1 .. 2] : Send(m)) \\/ \\E m \\in msgs : Handle(m)`;
+    type Message = { readonly n: number; readonly to: readonly string[] };
+    const all = [1, 2].map((n): Message => ({ to: ['b', 'a'], n }));
+    const states = [[], all.slice(0, 1), all, all.slice(0, 1)].map((msgs, i) => JSON.stringify({ msgs, sum: i < 3 ? 0 : 2 }));
+    folder.write({ ...module('Inbox', inbox), 'inbox.ndjson': states.join('\n') });
+    const binding = liveBinding<{ msgs: Message[]; sum: number }, { type: string; m: Message }>({
+      spec: 'Inbox.tla',
+      replay: 'recorded',
+      create: () => ({ msgs: [], sum: 0 }),
+      act: (s, { type, m }) =>
+        type === 'Send' ? s.msgs.push(m) : Object.assign(s, { msgs: s.msgs.filter(({ n }) => n !== m.n), sum: m.n }),
+      actions: ({ msgs }) => [...all.map((m) => ({ type: 'Send', m })), ...msgs.map((m) => ({ type: 'Handle', m }))],
+      read: (s) => s,
+    });
+    expect((await expectReplay(binding, join(root, 'inbox.ndjson'), { root })).claim).toMatch(/3 steps.*any listed action/);
+  });
+
   test('finds the missing guard without the option', async () => {
     await expect(expectReplay(lock({ replay: undefined }).binding, turns(2), { root })).rejects.toThrow('the specification does not');
   });
