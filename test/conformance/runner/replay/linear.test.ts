@@ -85,6 +85,16 @@ describe('a trace binding', () => {
     await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow('read only at the end');
   });
 
+  test('notices a missing result, even if the trace repeats the previous one', async () => {
+    const { code } = counted((c) => (c.x++ === 0 ? 'ok' : undefined));
+    const trace = quintTrace(
+      folder,
+      ['none', 'ok', 'ok'].map((reply, x) => ['Add', { x, reply }]),
+    );
+    const binding = traceBinding({ ...code, returns: { variable: 'reply', initial: 'none' } });
+    await expect(expectReplay(binding, trace)).rejects.toThrow('reply: the trace has "ok", the code has null');
+  });
+
   test('returns to one system after an unnamed step, and warns about the search', async () => {
     const { calls, code } = counted((c, { type }) => (c.x += type === 'Add' ? 1 : 5));
     const binding = traceBinding({ ...code, actions: () => [{ type: 'Jump' }, { type: 'Add' }] });
