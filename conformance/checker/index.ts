@@ -89,6 +89,7 @@ export { type Crew, type Duty, every, type SimulateOptions, type SimulateResult,
 export {
   aliased,
   constantValue,
+  evaluated,
   initialStatesOf,
   initUpTo,
   KeptProgram,
@@ -114,6 +115,7 @@ export {
   type Callee,
   type ConstSym,
   calledBy,
+  definition,
   forEachChild,
   type OpSym,
   type ResolvedModule,
@@ -121,7 +123,7 @@ export {
   type XOf,
 } from './semantics/ir.ts';
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
-export { actionProperties, buildModel, hasBehaviour, type Model, withoutProperties } from './semantics/model.ts';
+export { actionProperties, buildModel, hasBehaviour, type Model, onlyDefinitions, withoutProperties } from './semantics/model.ts';
 export type { ModuleReader } from './semantics/modules.ts';
 export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semantics/rewrite.ts';
 export type { RunOptions } from './semantics/run.ts';

@@ -251,7 +251,7 @@ const GROUPS: readonly Group[] = [
       },
       {
         name: 'validate',
-        summary: 'check the trace logs of servers against the specification',
+        summary: 'check the logs of a program or a cluster against the specification',
         example: 'validate logs/',
         load: async () => (await import('./commands/validate.ts')).registerValidate,
       },

@@ -98,3 +98,4 @@ export { junit } from './report/junit.ts';
 export { page, summary } from './report/page-node.ts';
 export { sarif } from './report/sarif-node.ts';
 export { type GroupReport, type LogsRequest, type LogsResult, validateLogs } from './validate/files-node.ts';
+export { MAX_CANDIDATES, type OrdinaryOptions } from './validate/ordinary.ts';

@@ -1,4 +1,4 @@
-/** `lockstep validate` checks that the logs of running servers are a behaviour of the specification. */
+/** `lockstep validate` checks that logs are a behaviour of the specification. */
 
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
@@ -12,7 +12,9 @@ import {
   type GroupReport,
   type LogsRequest,
   type LogsResult,
+  MAX_CANDIDATES,
   NO_EXHIBITS,
+  type OrdinaryOptions,
   type Place,
   parsePlace,
   problemFinding,
@@ -24,31 +26,61 @@ import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, stopwatc
 import { shellLine } from '../../support/index-node.ts';
 import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { jsonOption, libraryOption, threadCount } from '../shared/options.ts';
+import { jsonOption, libraryOption, naturalNumber, positiveInteger, repeated, threadCount } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
-interface ValidateFlags extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library'> {
+interface ValidateFlags extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library'>, OrdinaryOptions {
   readonly workers?: number;
   readonly json?: boolean;
+}
+
+/** Collects the values `KEY=VALUE` of a repeatable option. @param form matches a value, with a group for each side */
+function pairs(usage: string, form: RegExp): (text: string, before?: ReadonlyMap<string, string>) => ReadonlyMap<string, string> {
+  return (text, before = new Map()) => {
+    const [, key, value = ''] = form.exec(text) ?? [];
+    if (key === undefined || before.has(key)) throw usageError(`Write ${usage}, once for each name, not ${JSON.stringify(text)}`);
+    return new Map(before).set(key, value);
+  };
 }
 
 export function registerValidate(program: Command, host: Host): void {
   program
     .command('validate')
     .description(
-      'Checks that the specification allows the steps recorded in the trace logs of a cluster. Servers write these logs when started with --trace (see docs/trace-log.md). If the check fails, the command prints the first line that the specification does not allow, and the reason.',
+      'Checks that the specification allows the steps recorded in a log. That is either an ordinary JSON log together with --spec (see docs/validate.md), or the trace logs that servers write when started with --trace (see docs/trace-log.md). If the check fails, the command prints the first line that the specification does not allow, and the reason.',
     )
-    .argument('<logs...>', 'the trace logs, one per server, or a folder of them')
+    .argument('<logs...>', 'ordinary logs, one per run, or trace logs, one per server, or a folder of them')
     .option(
       '--from <format>',
       `read another implementation's log format: ${Object.keys(foreignFormats).join(', ')}, or the path of your own reader module (see docs/other-logs.md)`,
     )
     .option('--spec <file>', 'your own specification (default: the specification of the protocol named in the logs)')
     .option('--config <file>', 'the configuration for --spec (default: SPEC.cfg beside the specification)')
+    .option(
+      '--field <name=path>',
+      'ordinary logs: read `action`, a variable or a parameter from another field, such as action=event.type; repeatable',
+      pairs('--field NAME=PATH', /^(\w+)=(.+)$/),
+    )
+    .option(
+      '--action <logged=name>',
+      'ordinary logs: the action that a logged name stands for, or no action if the name is empty; repeatable',
+      pairs('--action LOGGED=NAME', /^(.+)=([^=]*)$/),
+    )
+    .option('--ignore <path>', 'ordinary logs: never compare this field; repeatable', repeated(String))
+    .option(
+      '--unlogged <n>',
+      'ordinary logs: allow up to this many unlogged steps before each line (default: 0)',
+      naturalNumber('--unlogged'),
+    )
+    .option(
+      '--max-states <n>',
+      `ordinary logs: stop if more states than this fit the log; the result is incomplete (default: ${MAX_CANDIDATES})`,
+      positiveInteger('--max-states'),
+    )
     .addOption(libraryOption())
     .option(
       '--workers <n>',
-      'number of threads; each consensus group is checked by one thread (default: one per CPU core)',
+      'number of threads; each consensus group or ordinary log is checked by one thread (default: one per CPU core)',
       threadCount('--workers'),
     )
     .addOption(jsonOption())
@@ -67,6 +99,8 @@ interface ValidateReport extends LogsResult {
   /** The number of explained actions in all groups. */
   readonly events: number;
   readonly seconds: number;
+  /** The number of unlogged steps that were allowed before each line. */
+  readonly unlogged: number;
   /** The command that opens the first unexplained line in the explorer. Undefined if the explorer cannot read these logs. */
   readonly explorer: string | undefined;
   /** The command that repeats the run. */
@@ -83,8 +117,10 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
     const total = sumOf(explained, Number);
     return [counted(total, 'action'), `${grouped(total / Math.max(seconds(), 0.001))}/s`];
   });
+  const { field, action, ignore, unlogged, maxStates } = flags;
   const result = await validateLogs({
     ...flags,
+    ordinary: { field, action, ignore, unlogged, maxStates },
     cwd: io.cwd,
     paths,
     traceSpecifications: flags.config === undefined ? traceSpecifications : plainTraceSpecifications,
@@ -98,7 +134,8 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
   }).finally(line.end);
   const isShown = result.verdict === 'unexplained' && flags.spec === undefined && flags.from === undefined;
   const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
-  const report = { ...result, events: sumOf(result.groups, (g) => g.events), seconds: seconds(), explorer, command: shellLine(host.argv) };
+  const events = sumOf(result.groups, (g) => g.events);
+  const report = { ...result, events, seconds: seconds(), unlogged: unlogged ?? 0, explorer, command: shellLine(host.argv) };
   for (const text of new Set(result.groups.flatMap(({ warnings }) => warnings))) io.err(`Warning: ${text}\n`);
   host.report(validateReport(report));
   io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, colorsFor(io.colors)));
@@ -139,6 +176,7 @@ function validateDocument(report: ValidateReport): unknown {
       message: g.message,
       at: g.at,
       actions: Object.fromEntries(g.actions),
+      ...(g.omissions && { file: report.ordinary?.[g.group], unlogged: report.unlogged, ...g.omissions }),
     })),
     explorer,
     command,
@@ -192,8 +230,21 @@ function checksOf({ groups }: ValidateReport): ConfiguredChecks {
   };
 }
 
+function list(title: string, items: readonly string[]): string {
+  return items.length === 0 ? '' : ` ${title}: ${oneLine(items.join(', '))}.`;
+}
+
+/** States what an ordinary log has left uncompared. Returns '' if there is nothing to state. */
+function omissionsText({ omissions, verdict, at, unknown }: GroupReport): string {
+  if (omissions === undefined) return '';
+  const { skippedLines, ignoredFields, unseenVariables, untakenActions } = omissions;
+  const skipped = skippedLines === 0 ? '' : ` Skipped: ${counted(skippedLines, 'line')} with neither an action nor a variable.`;
+  const soFar = verdict === 'explained' || (at ?? unknown) === undefined ? '' : ' so far';
+  const lists = [list(`Variables that no line showed${soFar}`, unseenVariables), list(`Actions that no line took${soFar}`, untakenActions)];
+  return `${skipped}${list('Ignored fields', ignoredFields)}${lists.join('')}`.trimStart();
+}
+
 function checksClaim({ checked, notChecked, notApplied, falseAssumptions, isOnlyBehaviour }: ConfiguredChecks): string {
-  const list = (title: string, items: readonly string[]): string => (items.length === 0 ? '' : ` ${title}: ${items.join(', ')}.`);
   const where = isOnlyBehaviour ? 'Checked in its states' : 'Checked in this behaviour, but not in others that may explain the logs too';
   return `${list(where, checked)}${list('False for the constants of the logs', falseAssumptions)}${list('Not checked', notChecked)}${list('Not applied', notApplied)}`;
 }
@@ -202,44 +253,57 @@ function checksClaim({ checked, notChecked, notApplied, falseAssumptions, isOnly
 function validateClaim(report: ValidateReport, colors: Colors): string {
   const { verdict, message, processes, spec, groups, seconds } = report;
   const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;
-  const size = `${counted(report.events, 'action')}${of}${groups.length < 2 ? '' : ` in ${groups.length} groups`}`;
+  const [unit, parts] = report.ordinary === undefined ? ['action', 'groups'] : ['line', 'separate runs'];
+  const size = `${counted(report.events, unit)}${of}${groups.length < 2 ? '' : ` in ${groups.length} ${parts}`}`;
+  const gaps = report.unlogged === 0 ? '' : ` Up to ${counted(report.unlogged, 'unlogged step')} may precede each line.`;
   const at = firstUnexplained(report);
-  const skips = notesOf(report).length === 0 ? '' : ' Some input was skipped.';
+  const skips = notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0) === 0 ? '' : ' Some input was skipped.';
   if (verdict === 'explained')
-    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${skips}${checksClaim(checksOf(report))} Anything that the logs do not record was not checked.`;
+    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${gaps}${skips}${checksClaim(checksOf(report))} Anything that the logs do not record was not checked.`;
   if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} were explained.`;
   if (at?.violated !== undefined)
     return `${colors.red(colors.bold('VIOLATED'))} A behaviour of ${spec} explains the logs up to ${at.file}:${at.line}, where ${propertyTitle(at.violated)} does not hold.`;
-  return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it were explained.`;
+  return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it were explained.${gaps}`;
 }
 
 function validateText(report: ValidateReport, colors: Colors): string {
   const unexplained = report.groups.flatMap(({ at }) => (at === undefined ? [] : [unexplainedText(at, colors)]));
   const notes = notesOf(report).map((note) => `Note: ${note}`);
+  const omitted = report.groups.flatMap((g) => (omissionsText(g) === '' ? [] : `${report.ordinary?.[g.group]}: ${omissionsText(g)}`));
   const last = [...seeText(report.explorer), `Repeat: ${report.command}`, validateClaim(report, colors)];
-  return joinBlocks([...unexplained, actionTable(report, colors), notes, last]);
+  return joinBlocks([...unexplained, actionTable(report, colors), [...omitted, ...notes], last]);
 }
 
 function validateReport(report: ValidateReport): Report {
   return {
-    findings: report.groups.map((g) => groupFinding(report, g)),
+    findings: report.groups.flatMap((g) => [groupFinding(report, g), ...omissionsFinding(report, g)]),
     claim: validateClaim(report, colorsFor(false)),
     command: report.command,
     exhibits: () => ({
       ...NO_EXHIBITS,
       actions: report.groups.map(({ group, actions }) => ({
-        of: report.groups.length === 1 ? `the logs of ${report.processes.join(', ')}` : `group ${group}`,
+        of: report.ordinary?.[group] ?? (report.groups.length === 1 ? `the logs of ${report.processes.join(', ')}` : `group ${group}`),
         actions: [...actions].map(([name, count]) => ({ name, count })),
       })),
     }),
   };
 }
 
+/** A remark, because SARIF and the annotations of a failed run do not contain the claim. */
+function omissionsFinding({ spec, ordinary }: ValidateReport, group: GroupReport): readonly Finding[] {
+  const file = ordinary?.[group.group];
+  const message = [omissionsText(group), ...group.notes].join(' ').trim();
+  if (file === undefined || message === '') return [];
+  const of = { suite: spec, name: `left out of ${file}`, seconds: 0 };
+  return [problemFinding(of, 'noted', { rule: 'coverage', message, places: [{ file, line: 1, role: 'log' }] })];
+}
+
 function groupFinding(
-  { protocol, spec, explorer }: ValidateReport,
+  { protocol, spec, explorer, ordinary }: ValidateReport,
   { group, verdict, message, at, unknown, seconds }: GroupReport,
 ): Finding {
-  const of = { suite: `logs of ${protocol}`, name: `group ${group}`, seconds };
+  const file = ordinary?.[group];
+  const of = file === undefined ? { suite: `logs of ${protocol}`, name: `group ${group}`, seconds } : { suite: spec, name: file, seconds };
   if (verdict === 'explained') return { ...of, verdict: 'passed' };
   if (at === undefined)
     return problemFinding(of, 'error', {
@@ -253,7 +317,7 @@ function groupFinding(
   ];
   return problemFinding(of, 'failed', {
     rule: at.violated === undefined ? 'divergence' : 'safety',
-    message: `${at.action}: ${at.message}`,
+    message: [`${at.action}: ${at.message}`, ...at.guards.map(({ text }) => `false here: ${text}`)].join('; '),
     places,
     details: unexplainedText(at, colorsFor(false)),
     explorer,

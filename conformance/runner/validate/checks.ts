@@ -1,12 +1,12 @@
 /** Checks the configuration's assumptions, invariants and action properties on the states that explain the logs. */
-import { parseConfig } from '../../checker/index.ts';
+import { evaluated, type Model, orUndefined, parseConfig, type Source } from '../../checker/index.ts';
 import type { Violation } from '../compare/result.ts';
 import { unusedParts } from '../project/keywords.ts';
 import { Properties, propertyTitle } from '../project/properties.ts';
 import type { ConfiguredChecks } from './result.ts';
-import type { Specification, State } from './specification.ts';
+import type { State } from './specification.ts';
 
-type Violated = Pick<Violation, 'kind' | 'name'>;
+export type Violated = Pick<Violation, 'kind' | 'name'>;
 
 /** Keeps only plain data, because the result may go to another thread. */
 function named(property: Violated | undefined): Violated | undefined {
@@ -14,14 +14,17 @@ function named(property: Violated | undefined): Violated | undefined {
 }
 
 export class Checks {
-  private readonly spec: Specification;
+  private readonly model: Model;
+  private readonly config: Source;
+  private readonly overridden: ReadonlySet<number>;
   private readonly properties: Properties;
   /** The number of overridden variables that `properties` knows of. */
-  private overridden = 0;
+  private skipped = 0;
 
-  constructor(spec: Specification) {
-    this.spec = spec;
-    this.properties = new Properties({ ...spec.model, assumes: [] }, 'identical', undefined);
+  /** @param overridden the variables that do not have their real values; the set may grow later */
+  constructor(model: Model, config: Source, overridden: ReadonlySet<number> = new Set()) {
+    [this.model, this.config, this.overridden] = [model, config, overridden];
+    this.properties = new Properties({ ...model, assumes: [] }, 'identical', undefined);
   }
 
   /** Describes the first property that could not be evaluated. */
@@ -29,8 +32,8 @@ export class Checks {
     return this.properties.error;
   }
 
-  atStart(): Violated | undefined {
-    const start = { values: this.spec.initial };
+  atStart(values: State): Violated | undefined {
+    const start = { values };
     return named(this.properties.violated('start', start, start, false) ?? this.properties.violated('state', start, start, false));
   }
 
@@ -40,9 +43,13 @@ export class Checks {
   }
 
   summary(): Omit<ConfiguredChecks, 'isOnlyBehaviour'> {
-    const config = parseConfig(this.spec.sources.config);
+    const config = parseConfig(this.config);
     const { checked, notChecked } = this.current().summary;
-    const assumptions = this.spec.assumptions();
+    // `holds` is undefined if the evaluation fails, for example because a constant is infinite.
+    const assumptions = this.model.assumes.map(({ name, x }) => {
+      const value = evaluated(this.model, x);
+      return { name, holds: value === undefined ? undefined : orUndefined(() => this.model.heap.boolVal(value)) };
+    });
     const titles = (value: boolean | undefined): readonly string[] =>
       assumptions.filter(({ holds }) => holds === value).map(({ name }) => propertyTitle({ kind: 'assumption', name }));
     return {
@@ -56,9 +63,9 @@ export class Checks {
 
   /** An overridden variable does not have its real value, so the properties that read it could give either verdict wrongly. */
   private current(): Properties {
-    const { overridden } = this.spec;
-    if (overridden.size > this.overridden) this.properties.skipReading(overridden);
-    this.overridden = overridden.size;
+    const { overridden } = this;
+    if (overridden.size > this.skipped) this.properties.skipReading(overridden);
+    this.skipped = overridden.size;
     return this.properties;
   }
 }

@@ -8,10 +8,11 @@ import type { Fields } from '../adapters/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { foreignConstants, processesIn } from './foreign.ts';
-import { type ObjectLine, objectLines } from './lines.ts';
-import { commonHeader, type Log, type LogSource, ProcessLog } from './log.ts';
+import { type ObjectLine, objectLines, parsed } from './lines.ts';
+import { commonHeader, isHeader, type Log, type LogSource, ProcessLog } from './log.ts';
+import { OrdinaryLog, type OrdinaryOptions } from './ordinary.ts';
 import type { ValidationResult } from './result.ts';
-import { Specification } from './specification.ts';
+import { isTraceModule, Specification } from './specification.ts';
 import { Validator } from './validator.ts';
 
 /** In a folder, the files with this suffix are the logs. */
@@ -38,8 +39,12 @@ function findLogs(cwd: string, paths: readonly string[]): readonly string[] {
 
 /** Whether a file contains only white space. As the first read of a pipe, this also saves its contents for the threads. @throws TlaError `usage` */
 export function isEmpty(cwd: string, path: string): boolean {
-  for (const line of linesOf(cwd, path)) if (line.trim() !== '') return false;
-  return true;
+  return firstLine(cwd, path) === undefined;
+}
+
+function firstLine(cwd: string, path: string): string | undefined {
+  for (const line of linesOf(cwd, path)) if (line.trim() !== '') return line;
+  return undefined;
 }
 
 /** Opens the log of one process, and reads only one group from it. @throws TlaError `usage` */
@@ -65,6 +70,8 @@ export interface GroupJob {
   readonly constants: Fields;
   /** For a log in a foreign format, the processes that write to it. */
   readonly foreign?: readonly string[];
+  /** Set for an ordinary log, which is a group of its own. */
+  readonly ordinary?: OrdinaryOptions;
 }
 
 export interface GroupReport extends ValidationResult {
@@ -78,33 +85,30 @@ export interface GroupReport extends ValidationResult {
 
 /** Validates one group, in this thread or in another one. @throws TlaError */
 export async function work(job: GroupJob, { progress, isStopped }: Omit<JobContext<number>, 'send'>): Promise<GroupReport> {
-  const { cwd, logs, group, config, library, constants, foreign } = job;
+  const { cwd, logs, group, config, library } = job;
   const started = performance.now();
   const files = findSpec(cwd, job.spec, { library, config });
-  const specification = new Specification(files, constants);
   const notes: string[] = [];
   const onNote = (note: string): void => void notes.push(note);
-  const open = (path: string): ProcessLog => openLog(cwd, path, group, onNote);
+  const [name = ''] = logs;
   const validator =
-    foreign === undefined
-      ? new Validator(specification, logs.map(open), group)
-      : foreignValidator(specification, cwd, logs[0] ?? '', foreign, onNote);
+    job.ordinary === undefined
+      ? traceValidator(new Specification(files, job.constants), job, onNote)
+      : new OrdinaryLog(files, { name, lines: linesOf(cwd, name), onNote }, group, job.ordinary);
   const result = validator.run((events) => {
     progress(() => events);
     return isStopped();
   });
-  return { ...result, group, notes, warnings: specification.model.warnings, seconds: (performance.now() - started) / 1000 };
+  return { ...result, group, notes, warnings: validator.warnings, seconds: (performance.now() - started) / 1000 };
 }
 
-/** A validator for a single log to which all processes write. */
-function foreignValidator(
-  specification: Specification,
-  cwd: string,
-  path: string,
-  processes: readonly string[],
-  onNote: LogSource['onNote'],
-): Validator {
-  const logs = processes.map((process): Log => ({ name: path, header: { protocol: '', process, groups: [] }, turns: () => [].values() }));
+/** A validator for one log per process, or for a single log in a foreign format to which all processes write. */
+function traceValidator(specification: Specification, job: GroupJob, onNote: LogSource['onNote']): Validator {
+  const { cwd, group, foreign } = job;
+  const open = (path: string): ProcessLog => openLog(cwd, path, group, onNote);
+  if (foreign === undefined) return new Validator(specification, job.logs.map(open), group);
+  const [path = ''] = job.logs;
+  const logs = foreign.map((process): Log => ({ name: path, header: { protocol: '', process, groups: [] }, turns: () => [].values() }));
   return new Validator(specification, logs, 0, { areWhole: true, foreign: openForeign(cwd, path, onNote), foreignName: path, onNote });
 }
 
@@ -121,16 +125,18 @@ export interface LogsResult {
   readonly processes: readonly string[];
   readonly spec: string;
   readonly groups: readonly GroupReport[];
+  /** For ordinary logs, the file of each group. */
+  readonly ordinary?: readonly string[];
   /** A note for each skipped file. Skipped lines are noted in their group. */
   readonly notes?: readonly string[];
 }
 
 /** The verdict for all groups together. */
-export function overall(groups: readonly GroupReport[]): Pick<LogsResult, 'verdict' | 'message'> {
+export function overall(groups: readonly GroupReport[], files?: readonly string[]): Pick<LogsResult, 'verdict' | 'message'> {
   if (groups.some(({ verdict }) => verdict === 'unexplained')) return { verdict: 'unexplained', message: undefined };
   const incomplete = groups.find(({ verdict }) => verdict === 'incomplete');
   if (incomplete === undefined) return { verdict: 'explained', message: undefined };
-  const of = groups.length === 1 ? '' : `group ${incomplete.group}: `;
+  const of = groups.length === 1 ? '' : `${files?.[incomplete.group] ?? `group ${incomplete.group}`}: `;
   return { verdict: 'incomplete', message: `${of}${incomplete.message}` };
 }
 
@@ -144,6 +150,8 @@ export interface LogsRequest {
   readonly config?: string;
   readonly library: readonly string[];
   readonly workers: number;
+  /** The options for ordinary logs. */
+  readonly ordinary?: OrdinaryOptions;
   /** The specifications in this package, by protocol and by foreign format. */
   readonly traceSpecifications: Readonly<Record<string, string>>;
   readonly foreignFormats: Readonly<Record<string, string>>;
@@ -159,6 +167,11 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   // A server that has written nothing has not started yet.
   if (empty !== undefined)
     return { verdict: 'incomplete', message: `${empty} is empty`, protocol: '', processes: [], spec: request.spec ?? '', groups: [] };
+  const hasHeader = logs.some((path) => isHeader(parsed(firstLine(cwd, path) ?? '') ?? {}));
+  const own = from === undefined && !hasHeader ? request.spec : undefined;
+  if (own !== undefined && !isTraceModule(findSpec(cwd, own, { library, config }))) return validateOrdinary(request, logs, own);
+  if (Object.values(request.ordinary ?? {}).some((value) => value !== undefined))
+    throw usageError('--field, --action, --ignore, --unlogged and --max-states need an ordinary log and --spec, not a trace log or --from');
   if (from !== undefined) return validateForeign(request, logs, from);
   const { protocol, groups, processes } = commonHeader(logs.map((path) => openLog(cwd, path, 0)));
   const spec = request.spec ?? packaged(cwd, request.traceSpecifications[protocol]);
@@ -168,6 +181,14 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   const jobs = groups.map((constants, group) => ({ cwd, logs, spec, config, library, group, constants }));
   const reports = await validateAll(jobs, request);
   return { ...overall(reports), protocol, processes, spec, groups: reports, notes: skippedFiles(cwd, paths) };
+}
+
+/** Validates each log as a run of its own. */
+async function validateOrdinary(request: LogsRequest, logs: readonly string[], spec: string): Promise<LogsResult> {
+  const { cwd, paths, config, library, ordinary = {} } = request;
+  const jobs = logs.map((log, group) => ({ cwd, logs: [log], spec, config, library, group, constants: {}, ordinary }));
+  const groups = await validateAll(jobs, request);
+  return { ...overall(groups, logs), protocol: '', processes: [], spec, groups, ordinary: logs, notes: skippedFiles(cwd, paths) };
 }
 
 /** Validates the single log to which all servers of another implementation have written. */

@@ -1,6 +1,6 @@
 /** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
 
-import { type Heap, K_LONG, K_REC, K_SEQ, K_SET } from '../../checker/index.ts';
+import { type Heap, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../../checker/index.ts';
 import { recordOf, scalarOf, sequenceOf } from '../../traces/index.ts';
 import { isFields, isList, type Json } from '../adapters/contract.ts';
 import { elementsOf } from '../compare/tla.ts';
@@ -16,15 +16,15 @@ export function union(parts: readonly Json[]): Json {
 }
 
 /** Converts JSON to a TLA+ value. Arrays become sequences. */
-export function fromJson(heap: Heap, x: Json): number {
-  if (typeof x === 'string') return heap.str(x);
+export function fromJson(heap: Heap, x: Json, modelValues?: ReadonlySet<string>): number {
+  if (typeof x === 'string') return modelValues?.has(x) === true ? heap.model(x) : heap.str(x);
   if (typeof x === 'number') return (x | 0) === x ? heap.int(x) : heap.str(String(x));
   if (typeof x === 'boolean') return x ? 2 : 0;
   if (x === null) return heap.str('null');
-  if (isFields(x)) return recordOf(heap, new Map(Object.entries(x).map(([name, y]) => [name, fromJson(heap, y)])));
+  if (isFields(x)) return recordOf(heap, new Map(Object.entries(x).map(([name, y]) => [name, fromJson(heap, y, modelValues)])));
   return sequenceOf(
     heap,
-    x.map((y) => fromJson(heap, y)),
+    x.map((y) => fromJson(heap, y, modelValues)),
   );
 }
 
@@ -53,7 +53,7 @@ function recordJson(heap: Heap, id: number): Json {
 export function matches(heap: Heap, x: Json, id: number): boolean {
   switch (heap.kind(id)) {
     case K_SET:
-      return isList(x) && matchesSet(heap, x, id);
+      return isList(x) && matchesSet(heap, x, id, matches);
     case K_SEQ:
     case K_LONG:
       if (isFields(x)) return heap.len(id) === 0 && Object.keys(x).length === 0;
@@ -65,13 +65,37 @@ export function matches(heap: Heap, x: Json, id: number): boolean {
   }
 }
 
+/**
+ * Like `matches`, but the JSON must show the whole value. An object stands for any function, an array also for a function whose domain
+ * starts at 0, and null for a value with a name such as `Nil`.
+ */
+export function equals(heap: Heap, x: Json, id: number): boolean {
+  const kind = heap.kind(id);
+  if (kind === K_SET) return isList(x) && matchesSet(heap, x, id, equals);
+  const isSequence = kind === K_SEQ || kind === K_LONG;
+  if (!isSequence && kind !== K_REC && kind !== K_FN)
+    return x === null ? /^(nil|null|none)$/i.test(String(scalarOf(heap, id))) : x === scalarOf(heap, id);
+  if (x === null || typeof x !== 'object') return false;
+  if (isSequence && isList(x)) return x.length === heap.len(id) && x.every((y, i) => equals(heap, y, heap.at(id, i + 1)));
+  const keys = isSequence ? Array.from({ length: heap.len(id) }, (_, i) => heap.int(i + 1)) : heap.shapeFields(heap.domain(id));
+  const fields = new Map(Object.entries(x));
+  return (
+    fields.size === keys.length &&
+    keys.every((key, i) => {
+      const name = String(scalarOf(heap, key) ?? heap.toText(key));
+      const y = fields.get(name);
+      return y !== undefined && fields.delete(name) && equals(heap, y, heap.fnValue(id, i));
+    })
+  );
+}
+
 /** A repeated element does not match, although two records of the set may differ only in omitted fields. */
-function matchesSet(heap: Heap, x: readonly Json[], set: number): boolean {
+function matchesSet(heap: Heap, x: readonly Json[], set: number, isSame: typeof matches): boolean {
   const n = heap.size(set);
   if (x.length !== n || (x.some((y) => typeof y === 'object') && new Set(x.map(sortedJson)).size < n)) return false;
   const left = [...elementsOf(heap, set)];
   return x.every((y) => {
-    const at = left.findIndex((e) => matches(heap, y, e));
+    const at = left.findIndex((e) => isSame(heap, y, e));
     if (at >= 0) left.splice(at, 1);
     return at >= 0;
   });

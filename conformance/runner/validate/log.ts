@@ -127,7 +127,13 @@ function addsNames({ names, action }: Fields): boolean {
 }
 
 function noHeader(name: string): TlaError {
-  return usageError(`${name} is not a trace log: its first line must be a JSON object with "trace"`);
+  const advice = 'to validate an ordinary log, give --spec a specification without TraceStep';
+  return usageError(`${name} is not a trace log: its first line must be a JSON object with "trace":${VERSION}; ${advice}`);
+}
+
+/** Returns true for the header of a trace log. The field `trace` alone is not enough, because an ordinary log may use it for an id. */
+export function isHeader(data: Fields): boolean {
+  return ['trace', 'protocol', 'process', 'groups'].every((name) => Object.hasOwn(data, name));
 }
 
 function* entriesOf(source: LogSource, group: number): Generator<Entry, void, void> {
@@ -139,7 +145,7 @@ function* entriesOf(source: LogSource, group: number): Generator<Entry, void, vo
     shortcut: (text) => otherGroup(text, group, first?.groups.length ?? 0),
   });
   for (const { line, data } of lines) {
-    if (data.trace !== undefined) {
+    if (data.trace !== undefined && (first !== undefined || typeof data.trace === 'number' || isHeader(data))) {
       const header = headerOf(data, `${name}:${line}`);
       first ??= header;
       if (header.process !== first.process)
@@ -173,6 +179,7 @@ function turnOf({ turn }: Fields, number: number): number {
 }
 
 function headerOf({ trace, protocol, process, groups }: Fields, place: string): Header {
+  if (typeof trace !== 'number') throw usageError(`${place}: "trace" must be the number ${VERSION}, but it is ${JSON.stringify(trace)}`);
   if (trace !== VERSION)
     throw usageError(`${place}: this is a trace log of version ${JSON.stringify(trace)}, but this program reads version ${VERSION}`);
   if (typeof protocol !== 'string' || typeof process !== 'string' || !Array.isArray(groups) || !groups.every(isFields))

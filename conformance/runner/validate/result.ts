@@ -23,6 +23,7 @@ export interface Unexplained {
   readonly file: string;
   readonly line: number;
   readonly group: number;
+  /** Empty for an ordinary log. */
   readonly process: string;
   /** The action with its parameters, as the specification writes it. */
   readonly action: string;
@@ -35,7 +36,7 @@ export interface Unexplained {
   readonly violated?: Pick<Violation, 'kind' | 'name'>;
 }
 
-/** A line that the specification does not understand. It is not evidence of a bug in the server. */
+/** A line that the specification does not understand, or that cannot be checked. It is not evidence of a bug in the server. */
 export interface UnknownEvent {
   readonly file: string;
   readonly line: number;
@@ -53,6 +54,16 @@ export interface ConfiguredChecks extends PropertySummary {
   readonly isOnlyBehaviour: boolean;
 }
 
+/** The parts of an ordinary log and of the specification that were not compared, up to the line where the validation ended. */
+export interface Omissions {
+  /** The lines with neither an action nor a variable. */
+  readonly skippedLines: number;
+  readonly ignoredFields: readonly string[];
+  readonly unseenVariables: readonly string[];
+  /** A line without an action counts for each action that fits it. */
+  readonly untakenActions: readonly string[];
+}
+
 export interface ValidationResult {
   readonly verdict: 'explained' | 'unexplained' | 'incomplete';
   /** The reason for an `incomplete` verdict. */
@@ -61,7 +72,8 @@ export interface ValidationResult {
   readonly events: number;
   readonly actions: ReadonlyMap<string, number>;
   readonly at: Unexplained | undefined;
-  /** The line that caused an `incomplete` verdict, if the specification did not understand it. */
+  /** The line that caused an `incomplete` verdict, if there is one. */
   readonly unknown?: UnknownEvent;
   readonly properties?: ConfiguredChecks;
+  readonly omissions?: Omissions;
 }

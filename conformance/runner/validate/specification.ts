@@ -24,7 +24,6 @@ import {
   loadModule,
   type Model,
   type ModuleReader,
-  orUndefined,
   type Program,
   plainLayout,
   type Source,
@@ -93,6 +92,12 @@ function expression(x: Json, key = 'TheHeaderKey'): string {
   return cases.length === 0 ? '<<>>' : `[${key} \\in {${domain.join(', ')}} |-> CASE ${cases.join(' [] ')}]`;
 }
 
+/** Returns true if the module defines the meaning of a trace log's lines. */
+export function isTraceModule({ spec, read }: SpecificationFiles): boolean {
+  const module = loadModule(spec, read);
+  return module.lookup(STEP) !== undefined && module.lookup('Header') !== undefined;
+}
+
 /** The sources of one group's model: a generated root module, its configuration, and a reader for the modules that it extends. */
 interface Sources {
   readonly module: Source;
@@ -118,7 +123,7 @@ function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): 
 }
 
 /** @param texts receives the text of each module that is read */
-function modelOf({ module, config, read }: Sources, texts: Set<string>): Model {
+export function modelOf({ module, config, read }: Sources, texts: Set<string>): Model {
   const heap = new Heap();
   // Use the heap's representation for long sequences, because the logs of real servers grow long.
   heap.lists = true;
@@ -269,14 +274,6 @@ export class Specification {
   constant(definition: string): Json {
     this.load(this.initial);
     return toJson(this.heap, this.program.value(definition));
-  }
-
-  /** Evaluates the assumptions. `holds` is undefined if that fails, for example because a constant is infinite. */
-  assumptions(): readonly { readonly name: string; readonly holds: boolean | undefined }[] {
-    return this.model.assumes.map(({ name, x }) => {
-      const value = orUndefined(() => this.program.constant(x));
-      return { name, holds: value === undefined ? undefined : orUndefined(() => this.heap.boolVal(value)) };
-    });
   }
 
   /** Returns the variables that `TraceGiven` overrides. Their values after a step are irrelevant. @param event any explained event */

@@ -16,8 +16,9 @@ import type { ObjectLine } from './lines.ts';
 import type { Event, Log, Turn } from './log.ts';
 import { type Near, Network } from './network.ts';
 import { numberProblem, RelativeTimes } from './numbers.ts';
-import type { Unexplained, UnknownEvent, ValidationResult } from './result.ts';
+import type { Unexplained, ValidationResult } from './result.ts';
 import type { Specification, State, Step } from './specification.ts';
+import { LIMITS, type Limits, nextRenewal, OutOfBounds, outcomeOf, Stuck, Unknown, type Why } from './stops.ts';
 
 interface Process {
   readonly log: Log;
@@ -58,21 +59,6 @@ interface Reached {
   readonly early?: readonly number[];
 }
 
-/** The resource limits of a validation. */
-export interface Limits {
-  /** Unused values are discarded after this many new values. A value takes about 60 bytes. */
-  readonly garbage: number;
-  /** The validation stops if more values than this are still in use. */
-  readonly values: number;
-  /** The number of recent messages that are kept when values are discarded. */
-  readonly messages: number;
-  /**
-   * The number of consecutive turns that one process may take. More turns need fewer lookups, but a process that runs too far ahead
-   * has its messages forgotten before they are received.
-   */
-  readonly ahead: number;
-}
-
 export interface ValidatorOptions extends Limits {
   /** True if the logs are complete, so a message that they do not send was never sent. A killed server's log may lack its last lines. */
   readonly areWhole: boolean;
@@ -86,10 +72,7 @@ export interface ValidatorOptions extends Limits {
 }
 
 const OPTIONS: ValidatorOptions = {
-  garbage: 2 ** 20,
-  values: 2 ** 23,
-  messages: 2 ** 14,
-  ahead: 1000,
+  ...LIMITS,
   areWhole: false,
   foreign: undefined,
   foreignName: '',
@@ -99,31 +82,6 @@ const OPTIONS: ValidatorOptions = {
 
 /** When all processes are blocked, each runs at most this many more turns to find out which one is at fault. */
 const MAX_TRIAL_TURNS = 1000;
-
-/** Why a line is unexplained: no step matches it, its action fails to evaluate, or its step violates a property. */
-type Why = 'no step' | 'no value' | 'violation';
-
-/** Thrown at the first line that has no explanation. */
-class Stuck extends Error {
-  readonly at: Unexplained;
-  readonly why: Why;
-  constructor(at: Unexplained, why: Why) {
-    super(at.message);
-    [this.at, this.why] = [at, why];
-  }
-}
-
-/** Thrown when a limit is reached, or a property cannot be evaluated. */
-class OutOfBounds extends Error {}
-
-/** Thrown at a line that the specification does not understand. */
-class Unknown extends Error {
-  readonly at: UnknownEvent;
-  constructor(at: UnknownEvent, message: string) {
-    super(`${at.file}:${at.line} ${message}`);
-    this.at = at;
-  }
-}
 
 /** Explains the last line that a server of release 0.2.0 writes when it meets a member outside the constants of its log. */
 const UNLISTED_SERVER =
@@ -160,40 +118,36 @@ export class Validator {
     this.times = new RelativeTimes(timeFields(spec));
     this.network = new Network(spec.heap);
     this.explainer = new Explainer(spec, this.network);
-    this.checks = new Checks(spec);
+    this.checks = new Checks(spec.model, spec.sources.config, spec.overridden);
     this.processes = logs.map((log) => {
       const turns = log.turns();
       return { log, id: spec.heap.str(log.header.process), turns, turn: turns.next().value ?? undefined, shown: undefined };
     });
   }
 
-  /** Runs the validation. @param onProgress called regularly with the number of events; it returns true to stop the run */
-  run(onProgress: (events: number) => boolean = () => false): ValidationResult {
-    try {
-      this.checkStart();
-      while (this.advance()) if (onProgress(this.events)) return this.result('incomplete', 'the check was interrupted');
-      if (this.processes.some(({ turn }) => turn !== undefined)) this.missing();
-    } catch (error) {
-      if (error instanceof Stuck) return { ...this.result('unexplained', undefined), at: error.at };
-      if (error instanceof OutOfBounds) return this.result('incomplete', error.message);
-      if (error instanceof Unknown) return { ...this.result('incomplete', error.message), unknown: error.at };
-      throw error;
-    }
-    return this.events === 0 ? this.result('incomplete', 'the logs have no events') : this.result('explained', undefined);
+  get warnings(): readonly string[] {
+    return this.spec.model.warnings;
   }
 
-  private result(verdict: ValidationResult['verdict'], message: string | undefined): ValidationResult {
+  /** Runs the validation. @param onProgress called regularly with the number of events; it returns true to stop the run */
+  run(onProgress: (events: number) => boolean = () => false): ValidationResult {
+    const outcome = outcomeOf(() => {
+      this.checkStart();
+      while (this.advance()) if (onProgress(this.events)) throw new OutOfBounds('the check was interrupted');
+      if (this.processes.some(({ turn }) => turn !== undefined)) this.missing();
+      if (this.events === 0) throw new OutOfBounds('the logs have no events');
+    });
     const { count, first } = this.skipped;
     const others = count === 1 ? '' : ` and ${count - 1} more`;
     if (count > 0) this.options.onNote?.(`${this.options.foreignName}:${first}: ${this.spec.path} skips this line${others}`);
     const isOnlyBehaviour = !this.isAmbiguous && (this.processes.length < 2 || this.options.foreign !== undefined);
     const properties = { ...this.checks.summary(), isOnlyBehaviour };
-    return { verdict, message, events: this.events, actions: this.actions, at: undefined, properties };
+    return { ...outcome, events: this.events, actions: this.actions, properties };
   }
 
   /** @throws Stuck if the initial state violates a property */
   private checkStart(): void {
-    const violated = this.checks.atStart();
+    const violated = this.checks.atStart(this.spec.initial);
     if (this.checks.error !== undefined) throw new OutOfBounds(`in the initial state, ${this.checks.error}`);
     const log = this.processes[0]?.log;
     if (violated === undefined || log === undefined) return;
@@ -304,11 +258,8 @@ export class Validator {
     // Messages that were found earlier may now be forgotten.
     this.received = new WeakMap();
     this.explainer = new Explainer(this.spec, this.network);
-    this.checks = new Checks(this.spec);
-    if (heap.count > options.values)
-      throw new OutOfBounds(`the state of the specification has more than ${options.values} values, the limit`);
-    // The threshold grows with the live data, so that a growing state is not copied too often.
-    this.renewAt = heap.count + Math.max(options.garbage, heap.count);
+    this.checks = new Checks(this.spec.model, this.spec.sources.config, this.spec.overridden);
+    this.renewAt = nextRenewal(heap.count, options);
   }
 
   /** Returns true if every message that this turn receives has been sent. */

@@ -5,7 +5,8 @@ import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { commonHeader, ProcessLog } from '../../../../conformance/runner/validate/log.ts';
 import type { ValidationResult } from '../../../../conformance/runner/validate/result.ts';
 import { Specification, type SpecificationFiles } from '../../../../conformance/runner/validate/specification.ts';
-import { type Limits, Validator } from '../../../../conformance/runner/validate/validator.ts';
+import type { Limits } from '../../../../conformance/runner/validate/stops.ts';
+import { Validator } from '../../../../conformance/runner/validate/validator.ts';
 import { PROTOCOLS } from '../../../../src/replica/protocols/index.ts';
 import { EVENTFUL, type Logs, tracedRun } from './traced-run.ts';
 

@@ -1,0 +1,77 @@
+/**
+ * Splits the next-state relation into branches, each with the definitions that it passes through. The checker's own action instances are
+ * not enough for a log, because they lose the name and arguments of `Receive` in `\E m \in msgs : Receive(m)`, or below a conjunction.
+ */
+import { bodyOf, calledBy, forEachChild, levelOf, type OpSym, type X } from '../../checker/index.ts';
+
+export interface Branch {
+  /** The definitions from the next-state relation inwards. A step of the branch is a step of each of these actions. */
+  readonly actions: readonly { readonly name: string; readonly op: OpSym }[];
+  /** The actions in other conjuncts, which a step of the branch may take at the same time. */
+  readonly alongside: readonly string[];
+  /** The next-state relation without its other branches. `edit` may change the body of each definition on the way. */
+  formula(edit: (op: OpSym, body: X) => X): X;
+}
+
+/** @param hidden receives the definitions that are also used where no branch follows them, such as below `\A` */
+export function branchesOf(x: X, hidden: Set<OpSym>): readonly Branch[] {
+  const inside = (part: X, around: (part: X) => X): readonly Branch[] =>
+    branchesOf(part, hidden).map((branch) => ({ ...branch, formula: (edit) => around(branch.formula(edit)) }));
+  if (x.k === 'call' && x.op.k === 'op' && x.op.native === undefined && !x.op.recursive && levelOf(x) > 1) {
+    const [op, { name }] = [x.op, x.replaces ?? x.op];
+    for (const arg of x.args) hide(arg.k === 'opArg' ? { ...arg, k: 'call', args: [] } : arg, hidden);
+    return branchesOf(bodyOf(op), hidden).map(({ actions, alongside, formula }) => ({
+      // In `Send(m) == Channel!Send(m)`, the name means the outer definition.
+      actions: [{ name, op }, ...actions.filter((inner) => inner.name !== name)],
+      alongside,
+      formula: (edit) => ({ ...x, op: { ...op, body: edit(op, formula(edit)) } }),
+    }));
+  }
+  const parts = partsOf(x, inside);
+  if (parts.length === 0) hide(x, hidden);
+  return parts.some(isNamed) ? parts : [{ actions: [], alongside: [], formula: () => x }];
+}
+
+export function namesOf({ actions }: Branch): readonly string[] {
+  return actions.map(({ name }) => name);
+}
+
+function isNamed({ actions }: Branch): boolean {
+  return actions.length > 0;
+}
+
+function partsOf(x: X, inside: (part: X, around: (part: X) => X) => readonly Branch[]): readonly Branch[] {
+  const never: X = { k: 'bool', value: false, loc: x.loc };
+  if (x.k === 'let' || (x.k === 'quant' && x.q === 'E')) return inside(x.body, (body) => ({ ...x, body }));
+  if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((arg) => inside(arg, (part) => part));
+  if (x.k === 'prim' && x.op === '/\\') {
+    // The branches of any one conjunct cover all steps, so only conjuncts that contribute a name are split.
+    const split = x.args.map((arg, i) => inside(arg, (part) => ({ ...x, args: x.args.with(i, part) })));
+    const named = split.filter((branches) => branches.some(isNamed));
+    return named.flatMap((own) => {
+      const others = named.filter((branches) => branches !== own).flatMap((branches) => branches.flatMap(namesOf));
+      return own.map((branch) => ({ ...branch, alongside: [...branch.alongside, ...others] }));
+    });
+  }
+  if (x.k === 'if')
+    return [...inside(x.then, (then) => ({ ...x, then, else: never })), ...inside(x.else, (part) => ({ ...x, then: never, else: part }))];
+  if (x.k !== 'case') return [];
+  const values = [...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])];
+  return values.flatMap((value, i) =>
+    inside(value, (part) => ({
+      ...x,
+      arms: x.arms.map(({ guard }, n) => ({ guard, value: n === i ? part : never })),
+      other: x.other && (i === x.arms.length ? part : never),
+    })),
+  );
+}
+
+function hide(x: X, hidden: Set<OpSym>): void {
+  if (x.k === 'prim' && x.op === 'ENABLED') return;
+  for (const op of calledBy(x)) {
+    if (op.k !== 'op' || op.body === undefined || hidden.has(op)) continue;
+    hidden.add(op);
+    hide(op.body, hidden);
+  }
+  forEachChild(x, (child) => hide(child, hidden));
+}
