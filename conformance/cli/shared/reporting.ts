@@ -1,6 +1,6 @@
 /** Writes the documents that `--reporter` and `--report` ask for. Each file first records a failure, and is replaced with the result when the run ends. */
 
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
@@ -145,7 +145,7 @@ export class Reporting {
     const { summary } = this.actions;
     if (summary === undefined || summary === '' || !this.wanted.some((w) => w.reporter === 'github')) return;
     try {
-      appendFileSync(summary, githubSummary(run));
+      appendFileSync(summary, githubSummary(run, statSync(summary, { throwIfNoEntry: false })?.size));
     } catch (error) {
       throw usageError(`Cannot write the summary ${summary}: ${reason(error)}`);
     }

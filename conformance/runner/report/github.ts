@@ -2,13 +2,24 @@
  * A run for GitHub Actions: workflow commands, which become annotations of the files that they name, and a summary in Markdown.
  * https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
  */
-import { annotationProperty, annotationText, htmlLine, htmlText, markdownCode, markdownLink, markdownText } from '../../support/index.ts';
+import {
+  annotationProperty,
+  annotationText,
+  counted,
+  htmlLine,
+  htmlText,
+  markdownCode,
+  markdownLink,
+  markdownText,
+} from '../../support/index.ts';
 import { type Finding, isAddress, type Place, problemsOf, type Run, type SharedProblem, seeText, wordOf } from './finding.ts';
 
 /** An annotation lists at most this many steps of a trace. */
 const STEPS = 30;
-/** The maximum length of one report in the summary. GitHub limits a step's summary to 1 MiB. */
+/** The maximum length of one report. */
 const DETAILS = 20_000;
+/** GitHub discards a step's summary of more than 1 MiB. The rest is kept for the verdicts of further commands in the step. */
+const SUMMARY_BYTES = 1_000_000;
 
 /** Renders an error for each problem, and a notice for each of its other locations. A run without problems gets one notice. */
 export function github(run: Run): string {
@@ -48,36 +59,46 @@ function command(name: 'error' | 'warning' | 'notice', properties: Properties, m
   return `::${name}${given.length === 0 ? '' : ` ${given.join(',')}`}::${annotationText(message)}`;
 }
 
-/** The summary of a run, for GITHUB_STEP_SUMMARY. */
-export function githubSummary(run: Run): string {
+/**
+ * The summary of a run, for GITHUB_STEP_SUMMARY. Rows and reports are left out if it would be too large.
+ * @param used the bytes that the step's summary needs for other text
+ */
+export function githubSummary(run: Run, used: number = 0): string {
   const problems = problemsOf(run);
-  const { word: verdict } = verdictOf(problems);
-  const rows = run.findings.map(
-    (f) => `| ${markdownText(f.suite)} | ${markdownText(f.name)} | ${markdownText(outcomeText(f))} | ${f.seconds.toFixed(2)} |`,
+  const head = `### ${markdownText(run.title)}: ${verdictOf(problems).word}\n\n${markdownText(shortened(run.claim))}\n`;
+  const foot = `<pre>${htmlText(shortened(run.command))}</pre>\n\n`;
+  const room = SUMMARY_BYTES - used - bytesOf(head + foot);
+  const rowOf = (f: Finding): string =>
+    `| ${markdownText(f.suite)} | ${markdownText(f.name)} | ${markdownText(shortened(outcomeText(f)))} | ${f.seconds.toFixed(2)} |`;
+  const isLong = bytesOf(run.findings.map(rowOf).join('\n')) > room / 2;
+  const findings = isLong ? run.findings.toSorted((a, b) => Number('problem' in b) - Number('problem' in a)) : run.findings;
+  const table = ['| | check | verdict | seconds |', '|---|---|---|---|', ...fitting(findings.map(rowOf), room / 2, 'row'), ''].join('\n');
+  const reports = problems.map(({ suite, names, problem }) =>
+    [
+      `<details><summary>${htmlLine(`${suite}: ${names.join(', ')}`)}</summary>`,
+      // Without an empty line here, Markdown would end the HTML at the first empty line of the report.
+      '',
+      `<pre>${htmlText(shortened([problem.message, problem.details].filter((part) => part !== '').join('\n\n')))}</pre>`,
+      '</details>',
+      '',
+      ...(problem.explorer === undefined ? [] : [seeMarkdown(problem.explorer), '']),
+    ].join('\n'),
   );
-  const details = problems.flatMap(({ suite, names, problem }) => [
-    `<details><summary>${htmlLine(`${suite}: ${names.join(', ')}`)}</summary>`,
-    // Without an empty line here, Markdown would end the HTML at the first empty line of the report.
-    '',
-    `<pre>${htmlText(cut([problem.message, problem.details].filter((part) => part !== '').join('\n\n')))}</pre>`,
-    '</details>',
-    '',
-    ...(problem.explorer === undefined ? [] : [seeMarkdown(problem.explorer), '']),
-  ]);
-  return [
-    `### ${markdownText(run.title)}: ${verdict}`,
-    '',
-    markdownText(run.claim),
-    '',
-    '| | check | verdict | seconds |',
-    '|---|---|---|---|',
-    ...rows,
-    '',
-    ...details,
-    `<pre>${htmlText(run.command)}</pre>`,
-    '',
-    '',
-  ].join('\n');
+  return [head, table, ...fitting(reports, room - bytesOf(table), 'report'), foot].join('\n');
+}
+
+function bytesOf(text: string): number {
+  return new TextEncoder().encode(text).length;
+}
+
+/** The first blocks of Markdown that fit into this many bytes, and a line that counts the others. */
+function fitting(blocks: readonly string[], bytes: number, noun: string): readonly string[] {
+  let left = bytes;
+  const end = blocks.findIndex((block) => {
+    left -= bytesOf(block) + 1;
+    return left < 0;
+  });
+  return end < 0 ? blocks : [...blocks.slice(0, end), `\nLeft out to fit GitHub's size limit: ${counted(blocks.length - end, noun)}.\n`];
 }
 
 /** A Markdown link for a URL, or inline code for a command. */
@@ -103,6 +124,8 @@ function outcomeText(finding: Finding): string {
   return `${wordOf(finding)}: ${'problem' in finding ? finding.problem.message : finding.message}`;
 }
 
-function cut(text: string): string {
-  return text.length <= DETAILS ? text : `${text.slice(0, DETAILS)}\n... (${text.length - DETAILS} more characters)`;
+export function shortened(text: string): string {
+  if (text.length <= DETAILS) return text;
+  const start = text.slice(0, DETAILS).replace(/\p{Surrogate}$/u, '');
+  return `${start}\n... (${text.length - start.length} more characters)`;
 }

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { RULES } from '../../../../conformance/runner/report/finding.ts';
 import { sarif } from '../../../../conformance/runner/report/sarif-node.ts';
+import { expectAcceptedByGitHub } from './sarif-limits.ts';
 import { failed, open, passed, run } from './support.ts';
 
 interface Location {
@@ -47,6 +48,7 @@ interface Document {
 
 /** Parses a report, and checks the fields that the schema requires. */
 function read(text: string): Document['runs'][number] {
+  expectAcceptedByGitHub(text);
   const document: Document = JSON.parse(text);
   expect(document.version).toBe('2.1.0');
   expect(document.$schema).toMatch(/sarif-schema-2\.1\.0\.json$/);
@@ -137,8 +139,11 @@ describe('a SARIF document', () => {
     },
   );
 
-  it('the SARIF report includes a violation even if its source location is unknown', () => {
-    expect(read(sarif(run([failed('A', 'one', { places: [] })]))).results).toMatchObject([{ ruleId: 'safety', locations: [] }]);
+  it('a violation without a location is a notification of a failed run, because code scanning would reject it as a result', () => {
+    expect(read(sarif(run([failed('A', 'one', { places: [] })])))).toMatchObject({
+      results: [],
+      invocations: [{ executionSuccessful: false, toolExecutionNotifications: [{ associatedRule: { id: 'safety' } }] }],
+    });
   });
 
   it("a result's fingerprint depends on its check and rule, not on its line or message", () => {
