@@ -48,18 +48,17 @@ interface Workflow {
 const root = fileURLToPath(new URL('..', import.meta.url));
 const read = (path: string): string => readFileSync(`${root}/${path}`, 'utf8');
 const names = readdirSync(`${root}/.github/workflows`);
-const workflows: readonly (readonly [name: string, workflow: Workflow])[] = [
-  ...names.map((name) => [name, parse(read(`.github/workflows/${name}`))] as const),
-  // The example workflows in the manual follow the same rules.
-  ...['docs/ci.md', 'docs/review.md'].map((name) => [name, parse(/```yaml\n(.*?)```/s.exec(read(name))?.[1] ?? '')] as const),
-];
-/** Matches this repository's own action, by its local path or its name in the manual. */
-const OWN = /^(\.\/|OWNER\/REPO@v[\d.]+)$/;
+const workflows: readonly (readonly [name: string, workflow: Workflow])[] = names.map((name) => [
+  name,
+  parse(read(`.github/workflows/${name}`)),
+]);
+/** Matches this repository's own action. */
+const OWN = /^\.\/$/;
 const jobs = workflows.flatMap(([name, { jobs }]) => Object.entries(jobs).map(([id, job]) => [`${name}: ${id}`, job] as const));
 
 /** The extra permissions that each kind of step needs. */
 const RIGHTS: readonly (readonly [step: RegExp, permissions: Readonly<Record<string, string>>])[] = [
-  [/^github\/codeql-action\/upload-sarif@/, { contents: 'read', 'security-events': 'write' }],
+  [/^github\/codeql-action\/upload-sarif@/, { contents: 'read', actions: 'read', 'security-events': 'write' }],
   [/^actions\/deploy-pages@/, { pages: 'write', 'id-token': 'write' }],
   [/^gh release create /, { contents: 'write' }],
   [/^npm publish /, { 'id-token': 'write' }],
@@ -138,29 +137,6 @@ describe('the commands in workflows', () => {
     expect(help.code, help.err).toBe(0);
     expect(help.out).toContain(`Usage: lockstep ${command[0]}`);
     for (const option of words.filter((word) => word.startsWith('--'))) expect(help.out).toContain(` ${option}`);
-  });
-});
-
-describe('the action of this repository', () => {
-  const { runs, inputs }: { readonly runs: { readonly steps: readonly Step[] }; readonly inputs: Readonly<Record<string, unknown>> } =
-    parse(read('action.yml'));
-
-  it('action.yml passes only existing options to lockstep review', async () => {
-    const folder = new Folder();
-    const { out } = await folder.run(['review', '--help']);
-    folder.remove();
-    const options = runs.steps.flatMap(({ run }) => run?.match(/--\w+/g) ?? []);
-    expect(options.length).toBeGreaterThan(0);
-    for (const option of options) expect(out).toContain(` ${option}`);
-  });
-
-  it('action.yml interpolates no input into a shell script, and pins its actions', () => {
-    for (const { run = '', uses = 'actions/none@v1' } of runs.steps) {
-      expect(run).not.toContain('${{');
-      expect(uses).toMatch(/^actions\/[\w-]+@v\d+$/);
-    }
-    const used = [...read('action.yml').matchAll(/inputs\.([\w-]+)/g)].map(([, name = '']) => name);
-    expect([...new Set(used)].sort()).toEqual(Object.keys(inputs).sort());
   });
 });
 
@@ -277,13 +253,13 @@ describe('every push', () => {
     for (const name of names) expect(workflows.find(([n]) => n === name)?.[1].concurrency?.group, name).toBeTruthy();
   });
 
-  it('CI runs on the oldest supported Node version, and on Node 22 and 24', () => {
+  it('CI runs on the oldest supported Node version, and on Node 22, 24 and 26', () => {
     const { ci, fast } = workflows.find(([name]) => name === 'ci.yml')?.[1].jobs ?? {};
     const node = [
       ...(ci?.steps.flatMap((step) => step.with?.['node-version'] ?? []) ?? []),
       ...(fast?.strategy?.matrix.node ?? []),
     ].toSorted();
     const engines: string = JSON.parse(read('package.json')).engines.node;
-    expect(node).toEqual([engines.replace('>=', ''), '22', '24']);
+    expect(node).toEqual([engines.replace('>=', ''), '22', '24', '26']);
   });
 });

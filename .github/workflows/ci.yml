@@ -19,6 +19,7 @@ jobs:
     timeout-minutes: 90
     permissions:
       contents: read
+      actions: read
       security-events: write
     steps:
       - uses: actions/checkout@v5
@@ -76,7 +77,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: ["20.19", "24"]
+        node: ["20.19", "24", "26"]
     steps:
       - uses: actions/checkout@v5
         with:

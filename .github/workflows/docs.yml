@@ -32,7 +32,7 @@ jobs:
       - run: npm run -s build-explorer
       # A project's pages stand below its name.
       - run: SITE_BASE="${GITHUB_REPOSITORY#*/}" npm run -s docs
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: dist/site
 
@@ -48,5 +48,5 @@ jobs:
       name: github-pages
       url: ${{ steps.published.outputs.page_url }}
     steps:
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
         id: published
