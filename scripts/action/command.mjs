@@ -1,0 +1,73 @@
+/** Turns the action's inputs into a command line. */
+import { execSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const PACKAGE = 'lockstep-consensus';
+const PROGRAM = 'bin/lockstep.mjs';
+
+/**
+ * Splits text at white space. Quotes count only around a whole word, so `--constant Name="a"` keeps the quotes of its TLA+ string.
+ * @param {string} text
+ * @returns {string[]}
+ */
+export function wordsOf(text) {
+  return [...text.matchAll(/(["'])(.*?)\1(?!\S)|\S+/g)].map(([word, quote, quoted]) => {
+    if (quote === undefined && /^["']/.test(word)) throw new Error(`The quote that begins ${word} is not closed at the end of a word.`);
+    return quoted ?? word;
+  });
+}
+
+/**
+ * The last value of an option, given as `--name value` or `--name=value`.
+ * @param {readonly string[]} words
+ * @param {string} option
+ * @returns {string | undefined}
+ */
+export function optionIn(words, option) {
+  const at = words.findLastIndex((word) => word === option || word.startsWith(`${option}=`));
+  return words[at] === option ? words[at + 1] : words[at]?.slice(option.length + 1);
+}
+
+/**
+ * The words that start the project's Lockstep, or the action's own copy if the project has none. They never include npx, which could
+ * download an unrelated package of the same name.
+ * @param {string} folder an absolute path
+ * @param {string} workspace the root of the repository
+ * @returns {string[]}
+ */
+export function lockstepFor(folder, workspace) {
+  const folders = foldersUpTo(folder, workspace);
+  const installed = folders.map((one) => join(one, 'node_modules', PACKAGE, PROGRAM)).find(existsSync);
+  if (installed !== undefined) return ['node', installed];
+  // The action's copy may be another version, and a binding could not import it.
+  const manifest = folders.map((one) => join(one, 'package.json')).find(dependsOnLockstep);
+  if (manifest !== undefined)
+    throw new Error(
+      `${manifest} depends on ${PACKAGE}, which is not installed. Install the dependencies in an earlier step, from a source that the runner can reach.`,
+    );
+  return ['node', ownProgram()];
+}
+
+/** An action from a repository is not built. The program would build itself, but also the explorer, which takes longer and is not needed. */
+function ownProgram() {
+  const root = fileURLToPath(new URL('../..', import.meta.url));
+  if (!existsSync(join(root, 'dist/conformance/cli/main.js')))
+    execSync('npm ci --include=dev --ignore-scripts --no-audit --no-fund && npm run -s build', { cwd: root, stdio: 'inherit' });
+  return join(root, PROGRAM);
+}
+
+/**
+ * @param {string} folder
+ * @param {string} root
+ * @returns {string[]}
+ */
+function foldersUpTo(folder, root) {
+  return folder === root || folder === dirname(folder) ? [folder] : [folder, ...foldersUpTo(dirname(folder), root)];
+}
+
+/** @param {string} manifest */
+function dependsOnLockstep(manifest) {
+  return existsSync(manifest) && new RegExp(`"${PACKAGE}"\\s*:`).test(readFileSync(manifest, 'utf8'));
+}
