@@ -24,6 +24,7 @@ export { projectFrom } from './init/from-spec.ts';
 export { LANGUAGES, type Language, libraryFor } from './init/language.ts';
 export { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from './init/project.ts';
 export { raftProject } from './init/raft.ts';
+export { workflowFor } from './init/workflow.ts';
 export type { CheckChange } from './review/checks-node.ts';
 export type { StepOutcome } from './review/examples-node.ts';
 export type { ModelChange, ModelReview } from './review/model-node.ts';

@@ -13,6 +13,7 @@ import {
   type ProjectFile,
   projectFrom,
   raftProject,
+  workflowFor,
   writeProject,
 } from '../../workflows/index.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -22,6 +23,7 @@ interface InitFlags {
   readonly from?: string;
   readonly live?: boolean;
   readonly raft?: boolean;
+  readonly ci?: boolean;
   readonly language?: Language | 'typescript';
 }
 
@@ -36,6 +38,7 @@ export function registerInit(program: Command, host: Host): void {
         'With --from, the project is a skeleton for your own specification, and you write the code.',
         'With --raft, the project is a plain Raft under test, which you replace with your own. It needs no TLA+.',
         'With --language alone, it only copies the adapter library for Go, Rust or Python into your project.',
+        'With --ci, it only writes a GitHub workflow for the specifications and bindings of an existing repository.',
       ].join(' '),
     )
     .argument('[dir]', 'the project folder; existing files are never overwritten', '.')
@@ -53,15 +56,29 @@ export function registerInit(program: Command, host: Host): void {
         .choices([...LANGUAGES, 'typescript'])
         .conflicts(['example', 'from']),
     )
+    .addOption(
+      new Option('--ci', 'write .github/workflows/lockstep.yml for the specifications and bindings in the folder').conflicts([
+        'example',
+        'from',
+        'raft',
+        'language',
+      ]),
+    )
     .addHelpText('after', ['', 'Examples:', ...examples].join('\n'))
     .action(async (dir: string, flags: InitFlags) => host.exit(await init(host, dir, flags)));
 }
 
-async function init({ io }: Host, dir: string, { example, from, live, raft, language }: InitFlags): Promise<number> {
+async function init({ io }: Host, dir: string, { example, from, live, raft, language, ci }: InitFlags): Promise<number> {
   if (live === true && from === undefined) throw usageError('--live needs --from SPEC');
   const folder = resolve(io.cwd, dir);
   const shown = dir === '.' ? 'this folder' : dir;
   const enter = folder === io.cwd ? [] : [`cd ${/^[\w./-]+$/.test(dir) ? dir : JSON.stringify(dir)}`];
+  if (ci === true) {
+    const { root, title, files, notes, steps } = workflowFor(folder);
+    writeProject(root, root, files);
+    io.out(written(title, files, notes, steps));
+    return EXIT.ok;
+  }
   if (raft === true) {
     const { title, files, steps } = raftProject(language ?? 'typescript', folder);
     writeProject(folder, shown, files);

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync, wri
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { packageRoot } from '../../runner/index-node.ts';
-import { lockstepCommand, packageOf, readTextFile, reason } from '../../support/index-node.ts';
+import { lockstepCommand, orUsageError, packageOf, readTextFile, reason } from '../../support/index-node.ts';
 
 /** The examples. Each has a folder of templates. */
 export const EXAMPLES = {
@@ -60,7 +60,7 @@ function partsOf(parts: readonly string[], project: string): readonly ProjectFil
   return [{ path: '.gitignore', text: isApplication ? 'node_modules\ndata\n' : 'node_modules\n' }, ...allowed, ...files];
 }
 
-const OWN = 'lockstep-consensus';
+export const OWN = 'lockstep-consensus';
 
 export function ownOrigin(project: string): string {
   return originFor(packageRoot(), { name: OWN, version: packageOf().version }, project);
@@ -147,14 +147,20 @@ export function originFor(
   // The origin of a clone or a global installation is not recorded, so the project refers to its folder.
   if (user === undefined || wanted === undefined) return fileAddress(installed, project);
   if (isOfRegistry(wanted)) return version;
-  const path = /^(?:file:|(?=[./]))(.+)$/.exec(wanted)?.[1];
+  const path = pathOf(wanted);
   return path === undefined ? wanted : fileAddress(resolve(user, path), project);
 }
 
-function wantedBy(user: string, name: string): string | undefined {
+/** The local path in a dependency specifier, if it has one. */
+export function pathOf(wanted: string): string | undefined {
+  return /^(?:file:|link:|(?=[./]|~\/))(.+)$/.exec(wanted)?.[1];
+}
+
+/** The specifier with which the package.json in a folder depends on a package. */
+export function wantedBy(user: string, name: string): string | undefined {
   const file = join(user, 'package.json');
   if (!existsSync(file)) return undefined;
-  const manifest: Manifest = JSON.parse(readTextFile(file));
+  const manifest: Manifest = orUsageError('The manifest', file, () => JSON.parse(readTextFile(file)));
   return ['dependencies', 'devDependencies', 'optionalDependencies']
     .map((kind) => manifest[kind]?.[name])
     .find((text) => text !== undefined);

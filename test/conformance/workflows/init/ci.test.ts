@@ -1,0 +1,107 @@
+/** What `lockstep init --ci` finds in a repository. test/scripts/action runs the workflows. */
+import { execFileSync } from 'node:child_process';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { wordsOf } from '../../../../scripts/action/command.mjs';
+import { Folder, spec } from '../../cli/support.ts';
+
+const PATH = '.github/workflows/lockstep.yml';
+const LIVE = "import { liveBinding } from 'lockstep-consensus/live';\nexport const one = liveBinding({});";
+const manifest = (origin: string) => JSON.stringify({ devDependencies: { 'lockstep-consensus': origin } });
+const model = (folder: string) =>
+  Object.fromEntries(Object.entries(spec('M', "Init == x = 0\nNext == x' = x")).map(([name, text]) => [`${folder}/${name}`, text]));
+
+let folder: Folder;
+beforeEach(() => {
+  folder = new Folder();
+  execFileSync('git', ['init', '--quiet'], { cwd: folder.path });
+});
+afterEach(() => folder.remove());
+
+async function init(files: Record<string, string>, ...more: string[]) {
+  folder.write(files);
+  const { code, out, err } = await folder.run(['init', '--ci', ...more]);
+  expect([code, err]).toEqual([0, '']);
+  const { check, review } = parse(folder.read(PATH)).jobs;
+  const steps: string[] = check.steps.map((step: Record<string, string>) =>
+    [step.uses ?? step.run, step['working-directory']].join(' ').trim(),
+  );
+  return { out, steps, checks: check.strategy.matrix.include, reviews: review?.strategy.matrix.include };
+}
+
+it('finds the models and bindings of every language, and names the bindings that it leaves out', async () => {
+  const { out, steps, checks, reviews } = await init({
+    ...model('spec/a'),
+    ...model('spec/b'),
+    ...model('ignored'),
+    '.gitignore': 'ignored\n',
+    'ignored/binding.ts': LIVE,
+    'setup.cfg': '[metadata]\nname = a\n',
+    'fixtures/package.json': '{ not JSON',
+    'web/package.json': manifest('github:someone/lockstep'),
+    'web/package-lock.json': '{}',
+    'web/test/lock.binding.ts': `\ufeff${LIVE}`,
+    'web/test/inline.test.ts': LIVE,
+    'web/test/traces.ts': LIVE.replaceAll('liveBinding', 'traceBinding'),
+    'web/native/binding.js': 'export default 1;',
+    'raft/binding.json': '{ "kit": "raft", "command": ["go", "run", "./adapter"] }',
+  });
+  expect(checks).toEqual([
+    { name: 'check', run: 'check', folder: '.', arguments: 'spec' },
+    { name: 'conform raft/binding.json', run: 'conform', folder: 'raft', arguments: './binding.json' },
+    { name: 'conform web/test/lock.binding.ts', run: 'conform', folder: 'web/test', arguments: './lock.binding.ts' },
+  ]);
+  expect(reviews).toEqual([{ name: 'web/test/lock.binding.ts', folder: 'web/test', binding: 'lock.binding.ts' }]);
+  expect(steps).toEqual(expect.arrayContaining(['actions/setup-go@v6', 'npm ci web', './web/node_modules/lockstep-consensus']));
+  expect(out.match(/(?<=Warning: )\S+/g)).toEqual(['web/test/inline.test.ts', 'web/test/traces.ts']);
+});
+
+it('with a folder, searches only that folder, and writes the workflow at the root of the repository', async () => {
+  const { checks, reviews } = await init({ ...model('a/spec'), ...model('b'), 'b/binding.ts': LIVE }, 'a');
+  expect([checks, reviews]).toEqual([[{ name: 'check', run: 'check', folder: '.', arguments: 'a/spec' }], undefined]);
+});
+
+it.each([
+  ['package-lock.json', 'npm ci'],
+  ['pnpm-lock.yaml', 'corepack enable && pnpm install --frozen-lockfile'],
+  ['yarn.lock', 'corepack enable && yarn install --frozen-lockfile'],
+  ['other', 'npm install packages/a'],
+])('installs a workspace that has the file %s', async (lock, command) => {
+  const { steps } = await init({ [lock]: '', 'packages/a/package.json': manifest('github:a/b'), 'packages/a/binding.ts': LIVE });
+  expect(steps).toContain(command);
+});
+
+it.each([
+  ['file:../clone', true],
+  ['../lockstep.tgz', true],
+  ['link:/opt/lockstep', true],
+  ['file:ignored.tgz', true],
+  ['file:vendor/lockstep.tgz', false],
+  ['./vendor/lockstep.tgz', false],
+  ['https://example.org/lockstep.tgz', false],
+])('warns if a runner cannot reach the dependency %s: %s', async (origin, warns) => {
+  const files = { 'package.json': manifest(origin), '.gitignore': 'ignored.tgz', 'ignored.tgz': '', 'vendor/lockstep.tgz': '' };
+  expect((await init({ ...files, ...model('.') })).out.includes('which a runner cannot reach')).toBe(warns);
+});
+
+it('warns of a binding that cannot import Lockstep, and of a configuration without a module', async () => {
+  const { out } = await init({ 'binding.ts': LIVE, 'Lost.cfg': 'INIT Init' });
+  expect(out).toMatch(/Lost\.cfg will fail the check[\s\S]*binding\.ts will not load/);
+});
+
+it.each(['my specs', "it's here", 'a: #b', '-x', '$& "c"', '%ACTION%', 'é'])('the name %s stays one argument', async (name) => {
+  const { checks } = await init(model(name));
+  expect(wordsOf(checks[0].arguments)).toEqual([name.replace(/^-/, './-')]);
+});
+
+it.each([
+  [{ ...model('.'), [PATH]: 'mine' }, 'already exists'],
+  [{ 'a.ts': '' }, 'There is nothing to check'],
+  [model(['$', '{{ secrets.A }}'].join('')), 'cannot contain the name'],
+  [{ ...model('.'), 'package.json': '{ "lockstep-consensus"' }, 'package.json cannot be read'],
+])('writes nothing if it cannot write a right workflow (%#)', async (files, reason) => {
+  folder.write(files);
+  const before = folder.list();
+  expect(await folder.run(['init', '--ci'])).toMatchObject({ code: 1, err: expect.stringContaining(reason) });
+  expect(folder.list()).toEqual(before);
+});
