@@ -27,7 +27,7 @@ export default defineConfig({
   srcDir: root,
   outDir: `${root}/dist/site`,
   cacheDir: `${root}/dist/site-parts/cache`,
-  srcExclude: ['{src,conformance,test,scripts,coverage,states}/**'],
+  srcExclude: ['{src,conformance,test,scripts,coverage,states}/**', 'SKILL.md'],
   rewrites: (path) => pageOf(path) ?? path,
   cleanUrls: false,
   vite: {

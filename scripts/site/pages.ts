@@ -66,7 +66,7 @@ export function siteBase(): string {
 /** The folders that contain documents. Installed and built files in them are skipped. */
 const FOLDERS: readonly string[] = ['docs', 'spec', 'test'];
 
-/** All Markdown files of the repository, as paths from its root. */
+/** All Markdown files of the repository, as paths from its root. SKILL.md is left out, because it repeats a page. */
 export function markdownFiles(root: string): readonly string[] {
   const below = (folder: string): readonly string[] =>
     readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
@@ -74,7 +74,7 @@ export function markdownFiles(root: string): readonly string[] {
       const path = `${folder}/${entry.name}`;
       return entry.isDirectory() ? below(path) : path.endsWith('.md') ? [path] : [];
     });
-  return [...readdirSync(root).filter((name) => name.endsWith('.md')), ...FOLDERS.flatMap(below)].sort();
+  return [...readdirSync(root).filter((name) => name.endsWith('.md') && name !== 'SKILL.md'), ...FOLDERS.flatMap(below)].sort();
 }
 
 /** A document without its blocks of code, which have no headings and no links. */
@@ -151,6 +151,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/authors.md'],
   ],
   'Check my code': [
+    ['docs/from-code.md'],
     ['docs/bindings.md'],
     ['docs/four-checks.md'],
     ['docs/raft-kit.md'],

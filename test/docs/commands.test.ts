@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { reference } from '../../scripts/cli-reference.ts';
 import { pageCommands } from '../../scripts/site/commands.ts';
 import { markdownFiles } from '../../scripts/site/pages.ts';
+import { skill } from '../../scripts/skill.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (path: string): string => readFileSync(`${root}/${path}`, 'utf8');
@@ -63,6 +64,12 @@ describe('the commands of the documents', () => {
       '3: redis-cli get a: cannot be run here, and does not say why',
       '4: lockstep check A.tla | tee log: cannot be run here, and does not say why',
     ]);
+  });
+});
+
+describe('SKILL.md', () => {
+  it('SKILL.md matches the output of npm run skill', () => {
+    expect(read('SKILL.md')).toBe(skill());
   });
 });
 
