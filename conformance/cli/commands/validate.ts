@@ -22,7 +22,7 @@ import {
   seeText,
   validateLogs,
 } from '../../runner/index-node.ts';
-import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
+import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, stopwatch, sumOf, truncate } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -187,7 +187,7 @@ function validateDocument(report: ValidateReport): unknown {
 const WIDEST = 300;
 
 function cut(text: string): string {
-  return text.length <= WIDEST ? text : `${text.slice(0, WIDEST)}... (${grouped(text.length)} characters)`;
+  return text.length <= WIDEST ? text : `${truncate(text, WIDEST + 3)} (${grouped(text.length)} characters)`;
 }
 
 /** Prints an unexplained line, with the specification's values and false guards. */
@@ -260,10 +260,11 @@ function validateClaim(report: ValidateReport, colors: Colors): string {
   const skips = notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0) === 0 ? '' : ' Some input was skipped.';
   if (verdict === 'explained')
     return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${gaps}${skips}${checksClaim(checksOf(report))} Anything that the logs do not record was not checked.`;
-  if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} were explained.`;
+  const explained = `${report.events === 1 ? 'was' : 'were'} explained`;
+  if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} ${explained}.`;
   if (at?.violated !== undefined)
     return `${colors.red(colors.bold('VIOLATED'))} A behaviour of ${spec} explains the logs up to ${at.file}:${at.line}, where ${propertyTitle(at.violated)} does not hold.`;
-  return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it were explained.${gaps}`;
+  return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it ${explained}.${gaps}`;
 }
 
 function validateText(report: ValidateReport, colors: Colors): string {

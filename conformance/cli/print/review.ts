@@ -277,7 +277,8 @@ function broken({ models }: Review): string {
 
 function actions(review: Review): string {
   const names = [...new Set(changesOf(review).map(({ action }) => action))];
-  return names.length === 0 ? 'No step changed' : `${counted(names.length, 'action')} changed (${names.join(', ')})`;
+  if (names.length > 0) return `${counted(names.length, 'action')} changed (${names.join(', ')})`;
+  return review.models.some(({ leftOut }) => leftOut !== undefined) ? 'The two versions were not fully compared' : 'No step changed';
 }
 
 /** The marker by which a later run finds its comment on the pull request. */

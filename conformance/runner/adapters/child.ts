@@ -215,7 +215,8 @@ class Child {
     this.lines = [];
     if (lines.length > requests.length) throw new TlaError('config', 'The adapter wrote more than one reply to a request');
     if (lines.length === requests.length) return { lines };
-    const output = `${this.head}${this.tail.length < OUTPUT_LENGTH ? '' : '\n...\n'}${this.tail}`.trim();
+    // The cut may have split a surrogate pair.
+    const output = `${this.head}${this.tail.length < OUTPUT_LENGTH ? '' : '\n...\n'}${this.tail}`.replace(/\p{Surrogate}/gu, '').trim();
     return { lines, failure: { error: `${this.ending}${output === '' ? '' : `\n${output}`}` } };
   }
 

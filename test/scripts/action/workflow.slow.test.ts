@@ -182,6 +182,8 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
       [conform]: { code: 20, log: expect.stringContaining(`file=${wrongCode[0]}`) },
     });
     expect(comments()).toEqual([expect.stringContaining('REFUTED')]);
+    expect(comments()[0]).toContain(wrongCode[2]);
+    expect(comments()[0]).not.toContain('No step changed');
   });
 
   it("a fork's violation fails the check, and its review is only in the summary", async (ctx) => {
