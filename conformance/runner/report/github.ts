@@ -11,6 +11,7 @@ import {
   markdownCode,
   markdownLink,
   markdownText,
+  truncate,
 } from '../../support/index.ts';
 import { type Finding, isAddress, type Place, problemsOf, type Run, type SharedProblem, seeText, wordOf } from './finding.ts';
 
@@ -19,7 +20,7 @@ const STEPS = 30;
 /** The maximum length of one report. */
 const DETAILS = 20_000;
 /** GitHub discards a step's summary of more than 1 MiB. The rest is kept for the verdicts of further commands in the step. */
-const SUMMARY_BYTES = 1_000_000;
+export const SUMMARY_BYTES = 1_000_000;
 
 /** Renders an error for each problem, and a notice for each of its other locations. A run without problems gets one notice. */
 export function github(run: Run): string {
@@ -92,7 +93,7 @@ function bytesOf(text: string): number {
 }
 
 /** The first blocks of Markdown that fit into this many bytes, and a line that counts the others. */
-function fitting(blocks: readonly string[], bytes: number, noun: string): readonly string[] {
+export function fitting(blocks: readonly string[], bytes: number, noun: string): readonly string[] {
   let left = bytes;
   const end = blocks.findIndex((block) => {
     left -= bytesOf(block) + 1;
@@ -125,7 +126,5 @@ function outcomeText(finding: Finding): string {
 }
 
 export function shortened(text: string): string {
-  if (text.length <= DETAILS) return text;
-  const start = text.slice(0, DETAILS).replace(/\p{Surrogate}$/u, '');
-  return `${start}\n... (${text.length - start.length} more characters)`;
+  return text.length <= DETAILS ? text : `${truncate(text, DETAILS)} (${counted(text.length, 'character')} in all)`;
 }

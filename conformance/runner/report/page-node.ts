@@ -18,7 +18,7 @@ import {
   type Run,
   wordOf,
 } from './finding.ts';
-import { githubSummary, verdictOf } from './github.ts';
+import { fitting, githubSummary, SUMMARY_BYTES, verdictOf } from './github.ts';
 import type { SpaceTime, SpaceTimeStep } from './space-time.ts';
 
 export function page(run: Run): string {
@@ -173,7 +173,8 @@ function checks(run: Run): Html {
 
 export function summary(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;
-  return [githubSummary(run).trimEnd(), '', ...models(exhibits), ...exhibits.coverage.flatMap(unseen), ...score(exhibits)].join('\n');
+  const more = fitting([...models(exhibits), ...exhibits.coverage.flatMap(unseen), ...score(exhibits)], SUMMARY_BYTES / 4, 'line');
+  return [githubSummary(run, SUMMARY_BYTES / 4).trimEnd(), '', ...more].join('\n');
 }
 
 function models({ models: all }: Exhibits): readonly string[] {
