@@ -48,16 +48,16 @@ export function survey(folder: string): Survey {
     [...new Set(git(cwd, ['ls-files', '-z', '--full-name', '--cached', '--others', '--exclude-standard']).split('\0'))]
       .filter((file) => !file.split('/').includes('node_modules') && isRegularFile(join(root, file)))
       .sort();
-  const [all, files] = [new Set(list(root)), list(folder)];
+  const [all, files] = [new Set(list(root)), new Set(list(folder))];
   const notes: string[] = [];
 
   const { models, unusable } = modelsBelow(root, '.');
-  const broken = unusable.filter(({ config }) => files.includes(config));
-  const configs = [...models, ...broken].map(({ config }) => config).filter((config) => files.includes(config));
+  const broken = unusable.filter(({ config }) => files.has(config));
+  const configs = [...models, ...broken].map(({ config }) => config).filter((config) => files.has(config));
   for (const { config, error } of broken) notes.push(`${config} will fail the check: ${error.message}`);
   if (configs.length === 0) notes.push('No specification is checked, because none has a .cfg file.');
 
-  const bindings = files.flatMap((file) => bindingIn(root, file, notes) ?? []);
+  const bindings = [...files].flatMap((file) => bindingIn(root, file, notes) ?? []);
   const manifests = [...all].filter((file) => basename(file) === 'package.json' && readTextFile(join(root, file)).includes(OWN));
   const used = new Set([...configs, ...bindings.map(({ file }) => file)].flatMap(foldersAbove));
   const packages = manifests.map(dirname).filter((one) => used.has(one) && wantedBy(join(root, one), OWN) !== undefined);
