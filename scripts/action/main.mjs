@@ -42,7 +42,7 @@ function newFolder(name) {
 }
 
 /**
- * Runs Lockstep. @returns {{ code: number, markdown: string | undefined }} the exit code, and the text of a review
+ * @returns {{ code: number, markdown: string | undefined }} the exit code, and the text of a review
  * @throws if Lockstep could not start, or ended without a report
  */
 function runLockstep() {
@@ -69,8 +69,9 @@ function runLockstep() {
 
   // A file of an earlier run must not pass for this run's result.
   for (const file of [markdown, summary]) rmSync(file, { force: true });
-  // The code under test does not get the token.
-  const passed = { LOCKSTEP_COMMAND: existsSync(join(cwd, 'package.json')) ? '' : 'lockstep', ...env, INPUT_TOKEN: undefined };
+  // Reports would print the path of the action's own copy, which exists only on the runner.
+  const isOwnCopy = input('command') === '' && !start[0]?.startsWith(workspace);
+  const passed = { ...(isOwnCopy && { LOCKSTEP_COMMAND: 'lockstep' }), ...env, INPUT_TOKEN: undefined };
   const { status, signal, error } = spawnSync(program, [...start, ...argv], { cwd, env: passed, stdio: ['ignore', 'inherit', 'inherit'] });
   if (error !== undefined) throw new Error(`${program} could not be started: ${error.message}`);
   const ending = status === null ? `was stopped by ${signal}` : `ended with exit code ${status}`;

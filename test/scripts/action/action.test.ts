@@ -102,7 +102,7 @@ describe('the inputs', () => {
       folder.write({ 'bare/log.ndjson': `{"action":"Up","x":1}\n{"action":"Up","x":${last}}\n` });
       return act({ run: 'validate', arguments: 'log.ndjson --spec Up.tla', cache: 'cache' }, { workspace: join(folder.path, 'bare') });
     };
-    expect(await validate(2)).toMatchObject({ code: 0, summary: expect.stringContaining('validate: passed') });
+    expect(await validate(2)).toMatchObject({ code: 0, summary: expect.stringMatching(/validate: passed.*<pre>lockstep validate /s) });
     expect(await validate(3)).toMatchObject({ code: 20, log: expect.stringMatching(/^::error file=log\.ndjson,line=2/m) });
   });
 });
