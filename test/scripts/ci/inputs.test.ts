@@ -47,8 +47,8 @@ describe('the rules', () => {
   });
 
   it('every environment variable that a test reads is an input, or is known not to matter', () => {
-    // The first two name programs, whose versions are inputs. A test sets FORBID itself.
-    const others = ['CHROMIUM_PATH', 'TLA2TOOLS_JAR', 'PATH', 'INIT_CWD', 'RUNNER_TEMP', 'TERM', 'FORBID'];
+    // The first two name programs, whose versions are inputs. The tests set the last two themselves.
+    const others = ['CHROMIUM_PATH', 'TLA2TOOLS_JAR', 'PATH', 'INIT_CWD', 'RUNNER_TEMP', 'TERM', 'FORBID', 'INPUT_TOKEN'];
     const code = paths.filter((path) => /^test\/.*\.(ts|mjs)$/.test(path)).map(checkout.read);
     const names = code.flatMap((text) => [...text.matchAll(/process\.env(?:\.|\[')([A-Z]\w+)/g)].map(([, name = '']) => name));
     expect(names.filter((name) => !VARIABLES.test(name) && !others.includes(name))).toEqual([]);

@@ -84,12 +84,13 @@ describe.each(examples)('%s', (example) => {
   });
 });
 
-test("a project created by `lockstep init` gets the same devDependency versions as Lockstep's own package.json", async () => {
+test("a project created by `lockstep init` gets Lockstep's own versions of its tools, and types of Node that vitest 5 accepts", async () => {
   await folder.run(['init', 'My Project!']);
   const written = JSON.parse(folder.read('My Project!/package.json'));
   const root = dirname(fileURLToPath(new URL('../../../../package.json', import.meta.url)));
   const own = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const { 'lockstep-consensus': origin, ...others } = written.devDependencies;
+  const { 'lockstep-consensus': origin, '@types/node': types, ...others } = written.devDependencies;
+  expect(types).toMatch(/^22\./);
   expect(written.name).toBe('my-project');
   expect(join(realpathSync(folder.path), 'My Project!', origin.replace('file:', ''))).toBe(root);
   expect(own.devDependencies).toMatchObject(others);

@@ -64,17 +64,17 @@ test('review reports a lowered CONSTANT in a .cfg file under "Changed checks" in
 });
 
 test.each<[string, readonly Edit[], string]>([
-  ['a removed invariant', [['Dial.cfg', 'Safe ', '']], 'Dial.cfg'],
+  ['a removed invariant', [['Dial.cfg', 'Safe ', '']], 'Dial.cfg:1'],
   ['a changed constant', [['Dial.cfg', '4', '2']], 'Dial.cfg:1'],
   ['a changed invariant', [['Dial.tla', 'Top == 5', 'Top == 6']], 'Dial.tla:11'],
   ['a violated invariant', [['Dial.cfg', 'Safe ', 'Init Safe ']], 'Dial.tla:5'],
-  ['a setting of the binding', [['binding.js', "spec: 'Dial.tla',", "spec: 'Dial.tla', relation: 'refines',"]], 'binding.js'],
+  ['a setting of the binding', [['binding.js', "spec: 'Dial.tla',", "spec: 'Dial.tla', relation: 'refines',"]], 'binding.js:1'],
   ['an action that changed through a helper', [['stride.js', '1', '2']], 'Dial.tla:6'],
 ])('the SARIF result for %s has a location', async (_, edits, expected) => {
   const dial = new Dial().commit().edit(...edits);
   await dial.run([...REVIEW, 'HEAD', '--reporter', 'sarif=out.sarif']);
   const [{ results }] = JSON.parse(dial.read('out.sarif')).runs;
   const { artifactLocation, region } = results[0].locations[0].physicalLocation;
-  expect([artifactLocation.uri, ...(region === undefined ? [] : [region.startLine])].join(':')).toBe(expected);
+  expect(`${artifactLocation.uri}:${region.startLine}`).toBe(expected);
   for (const { locations } of results) expect(locations).toHaveLength(1);
 });
