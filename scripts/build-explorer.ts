@@ -62,6 +62,8 @@ function specifications(protocols: readonly string[]): string {
 
 async function buildPage(): Promise<void> {
   setFlagsFromString(OPTIMIZE_LATER_STILL);
+  // Vite would otherwise bundle the libraries' development builds if the caller, such as vitest, has set another value.
+  process.env.NODE_ENV = 'production';
   // Imported lazily, because loading these takes longer than the check for changes.
   const { build } = await import('vite');
   const { catalogues } = await import('../conformance/bindings/mutants.ts');
