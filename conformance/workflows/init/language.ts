@@ -14,6 +14,8 @@ interface Library {
   readonly name: string;
   /** The paths in the project. The originals are in conformance/runner/adapters/LANGUAGE. */
   readonly paths: readonly string[];
+  /** The further files that the Raft kit needs. */
+  readonly raftPaths: readonly string[];
   readonly command: readonly string[];
   readonly source: string;
   /** What the user does before writing binding.json. */
@@ -24,6 +26,7 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
   go: {
     name: 'Go',
     paths: ['lockstep/lockstep.go', 'lockstep/key.go'],
+    raftPaths: ['lockstep/raft.go', 'lockstep/raft_node.go', 'lockstep/raft_runtime.go', 'lockstep/raft_world.go'],
     command: ['go', 'run', './adapter'],
     source: 'system.go',
     steps: (project) => {
@@ -37,6 +40,7 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
   rust: {
     name: 'Rust',
     paths: ['examples/adapter/lockstep.rs'],
+    raftPaths: [],
     command: ['cargo', 'run', '--quiet', '--example', 'adapter'],
     source: 'src/lib.rs',
     steps: (project) => [
@@ -48,6 +52,7 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
   python: {
     name: 'Python',
     paths: ['lockstep.py'],
+    raftPaths: ['lockstep_raft.py'],
     command: ['python3', 'adapter.py'],
     source: 'system.py',
     steps: () => ['Write adapter.py: import lockstep, create a lockstep.Adapter, and call its serve method.'],
@@ -58,9 +63,9 @@ function textOf(project: string, path: string): string {
   return existsSync(join(project, path)) ? readTextFile(join(project, path)) : '';
 }
 
-export function libraryFiles(language: Language): readonly ProjectFile[] {
+export function libraryFiles(language: Language, part: 'paths' | 'raftPaths' = 'paths'): readonly ProjectFile[] {
   const originals = join(packageRoot(), 'conformance/runner/adapters', language);
-  return LIBRARIES[language].paths.map((path) => ({ path, text: readTextFile(join(originals, basename(path))) }));
+  return LIBRARIES[language][part].map((path) => ({ path, text: readTextFile(join(originals, basename(path))) }));
 }
 
 export interface Scaffold {

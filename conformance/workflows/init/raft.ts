@@ -9,6 +9,6 @@ export function raftProject(language: Language | 'typescript', project: string):
   const title = 'a plain Raft, with its binding for the Raft kit';
   if (language === 'typescript') return { title, files: filesOf('raft', project), steps: ['npm install', 'npm test'] };
   const ignored = { path: '.gitignore', text: `${BUILD_OUTPUT[language]}\n` };
-  const files = [ignored, ...templateFiles(`raft-${language}`), ...libraryFiles(language)];
+  const files = [ignored, ...templateFiles(`raft-${language}`), ...libraryFiles(language), ...libraryFiles(language, 'raftPaths')];
   return { title, files, steps: [`${lockstepCommandIn(project)} conform`] };
 }

@@ -106,10 +106,13 @@ type session[C, S, A any] struct {
 // hasPending is set once a goroutine has outlived the wait for it. Waiting again in every replay would take too long.
 var hasPending atomic.Bool
 
+// hasBubbles is set by the Raft adapter, whose goroutines outlive their steps by design.
+var hasBubbles bool
+
 // settle waits briefly until the number of goroutines is back at its earlier value.
 func settle(before int) {
 	const yields, sleeps = 1000, 100
-	for turn := 0; !hasPending.Load() && runtime.NumGoroutine() > before; turn++ {
+	for turn := 0; !hasBubbles && !hasPending.Load() && runtime.NumGoroutine() > before; turn++ {
 		switch {
 		case turn < yields:
 			runtime.Gosched()
@@ -520,7 +523,7 @@ func callStack() (text string) {
 	counters := make([]uintptr, 20)
 	frames := runtime.CallersFrames(counters[:runtime.Callers(3, counters)])
 	for frame, more := frames.Next(); more && frame.File != library; frame, more = frames.Next() {
-		if strings.HasPrefix(frame.Function, "runtime.") {
+		if strings.HasPrefix(frame.Function, "runtime.") || hasBubbles && filepath.Dir(frame.File) == filepath.Dir(library) {
 			continue
 		}
 		file := frame.File

@@ -1,7 +1,17 @@
 // Package raft is a plain Raft, after Figure 2 of the paper. It knows nothing of Lockstep.
 package raft
 
-import "slices"
+import (
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	heartbeatInterval = 50 * time.Millisecond
+	electionTimeout   = 300 * time.Millisecond
+)
 
 type Entry struct {
 	Term    int    `json:"term"`
@@ -35,23 +45,42 @@ type Raft struct {
 	id         string
 	peers      []string
 	send       func(to string, m Message)
+	save       func(Disk)
+	mutex      sync.Mutex
+	timer      *time.Timer
 	votes      map[string]bool
 	nextIndex  map[string]int
 	matchIndex map[string]int
 }
 
-func New(id string, peers []string, send func(to string, m Message), disk Disk) *Raft {
-	return &Raft{Disk: disk, Role: "follower", id: id, peers: peers, send: send}
+// New starts a node from its stored state. save must return only when the state is durable.
+func New(id string, peers []string, send func(to string, m Message), disk Disk, save func(Disk)) *Raft {
+	r := &Raft{Disk: disk, Role: "follower", id: id, peers: peers, send: send, save: save, timer: time.NewTimer(electionTimeout)}
+	r.postponeElection()
+	go func() {
+		for range r.timer.C {
+			r.onTimeout()
+		}
+	}()
+	return r
 }
 
-// Timeout sends a leader's heartbeats. On any other node, it starts an election.
-func (r *Raft) Timeout() {
+func (r *Raft) postponeElection() {
+	r.timer.Reset(electionTimeout + rand.N(electionTimeout))
+}
+
+// onTimeout sends a leader's heartbeats. On any other node, it starts an election.
+func (r *Raft) onTimeout() {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
 	if r.Role == "leader" {
 		r.heartbeat()
 		return
 	}
 	r.Term++
 	r.Role, r.VotedFor, r.votes = "candidate", r.id, map[string]bool{}
+	r.save(r.Disk)
+	r.postponeElection()
 	for _, peer := range r.peers {
 		r.send(peer, Message{Type: "RequestVote", Term: r.Term, Index: len(r.Log), IndexTerm: r.termAt(len(r.Log))})
 	}
@@ -59,17 +88,26 @@ func (r *Raft) Timeout() {
 
 // Submit returns false if this node is not the leader.
 func (r *Raft) Submit(command string) bool {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
 	if r.Role != "leader" {
 		return false
 	}
 	r.Log = append(r.Log, Entry{r.Term, command})
+	r.save(r.Disk)
 	r.heartbeat()
 	return true
 }
 
 func (r *Raft) Receive(from string, m Message) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
 	if m.Term > r.Term {
+		if r.Role == "leader" {
+			r.postponeElection()
+		}
 		r.Term, r.VotedFor, r.Role = m.Term, "", "follower"
+		r.save(r.Disk)
 	}
 	switch m.Type {
 	case "RequestVote":
@@ -89,6 +127,8 @@ func (r *Raft) onRequestVote(from string, m Message) {
 	granted := m.Term == r.Term && isUpToDate && (r.VotedFor == "" || r.VotedFor == from)
 	if granted {
 		r.VotedFor = from
+		r.save(r.Disk)
+		r.postponeElection()
 	}
 	r.send(from, Message{Type: "Vote", Term: r.Term, Success: granted})
 }
@@ -109,6 +149,7 @@ func (r *Raft) onVote(from string, m Message) {
 }
 
 func (r *Raft) heartbeat() {
+	r.timer.Reset(heartbeatInterval)
 	for _, peer := range r.peers {
 		r.replicate(peer)
 	}
@@ -123,6 +164,7 @@ func (r *Raft) replicate(peer string) {
 func (r *Raft) onAppend(from string, m Message) {
 	if m.Term == r.Term {
 		r.Role = "follower"
+		r.postponeElection()
 	}
 	last := m.Index + len(m.Entries)
 	success := m.Term == r.Term && m.Index <= len(r.Log) && r.termAt(m.Index) == m.IndexTerm
@@ -131,6 +173,7 @@ func (r *Raft) onAppend(from string, m Message) {
 			// A delayed request must not delete newer entries, so only a conflict truncates the log.
 			if r.termAt(m.Index+i+1) != entry.Term {
 				r.Log = append(r.Log[:m.Index+i], entry)
+				r.save(r.Disk)
 			}
 		}
 		r.commit(min(m.CommitIndex, last))

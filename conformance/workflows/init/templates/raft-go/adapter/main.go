@@ -1,4 +1,4 @@
-// Connects one node to Lockstep's Raft kit.
+// Connects one node to Lockstep's Raft kit. lockstep/raft.go describes the optional functions.
 package main
 
 import (
@@ -6,42 +6,34 @@ import (
 	"example.com/raft/lockstep"
 )
 
-type constants struct{ Peers []string }
-
-type action struct {
-	Type, From, Command string
-	Message             raft.Message
-}
-
-type node struct {
-	*raft.Raft
-	peers []string
-}
-
-func start(peers []string, disk raft.Disk, world *lockstep.World) *node {
-	send := func(to string, m raft.Message) { world.Send(to, m, nil) }
-	return &node{raft.New(world.Node, peers, send, disk), peers}
-}
-
-func act(n *node, a action, world *lockstep.World) {
-	switch a.Type {
-	case "Deliver":
-		n.Receive(a.From, a.Message)
-	case "Tick":
-		n.Timeout()
-	case "Submit":
-		n.Submit(a.Command)
-	case "Restart":
-		*n = *start(n.peers, n.Disk, world)
+// create also runs after a crash, when the disk contains only the synced writes.
+func create(world *lockstep.RaftWorld) *raft.Raft {
+	var disk raft.Disk
+	world.Disk.Get("state", &disk)
+	save := func(disk raft.Disk) {
+		world.Disk.Set("state", disk)
+		world.Disk.Sync()
 	}
+	// For blocking RPCs, use world.Call here, and return the reply from deliver.
+	send := func(to string, m raft.Message) { world.Send(to, "", m) }
+	return raft.New(world.Node, world.Peers, send, disk, save)
+}
+
+func deliver(r *raft.Raft, message lockstep.Message) any {
+	var m raft.Message
+	message.Decode(&m)
+	r.Receive(message.From, m)
+	return nil
+}
+
+func read(r *raft.Raft) lockstep.RaftState {
+	state := lockstep.RaftState{Term: r.Term, Role: r.Role, CommitIndex: r.CommitIndex, Applied: &r.Applied}
+	for _, entry := range r.Log {
+		state.Log = append(state.Log, lockstep.RaftEntry{Term: entry.Term, Command: entry.Command})
+	}
+	return state
 }
 
 func main() {
-	lockstep.Adapter[constants, *node, action]{
-		Create: func(c constants, world *lockstep.World) *node { return start(c.Peers, raft.Disk{}, world) },
-		Act:    act,
-		Read: func(n *node) any {
-			return map[string]any{"term": n.Term, "role": n.Role, "log": n.Log, "commitIndex": n.CommitIndex, "applied": n.Applied}
-		},
-	}.Serve()
+	lockstep.Raft[*raft.Raft]{Create: create, Deliver: deliver, Submit: (*raft.Raft).Submit, Read: read}.Serve()
 }

@@ -1,0 +1,168 @@
+//go:build go1.25
+
+// Each node runs in a bubble, the runtime's mechanism behind testing/synctest. An ordinary bubble is not enough: its clock stops while
+// a goroutine waits for a mutex, and its scheduling is random. So the adapter rebuilds itself with `go run -overlay` and the patches
+// below. The patched files are copies in Go's build cache, and the Go installation is not changed.
+
+package lockstep
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strings"
+	_ "unsafe" // for go:linkname
+)
+
+// bubbles is shared with the patched runtime, and is zero without it. The fields must match those in runtimeAdditions.
+//
+//go:linkname bubbles runtime.lockstep
+var bubbles struct {
+	run       func(main func())
+	wait      func()       // returns when all other goroutines of the bubble are blocked
+	nextTimer func() int64 // no timer fires before this Unix time in nanoseconds; 0 if there is no timer
+	onPanic   func(cause any)
+	seed      *uint64
+}
+
+const runtimeAdditions = `
+//go:linkname lockstep
+var lockstep struct {
+	run       func(func())
+	wait      func()
+	nextTimer func() int64
+	onPanic   func(any)
+	seed      *uint64
+}
+
+func init() {
+	lockstep.run, lockstep.wait = synctestRun, synctestWait
+	lockstep.nextTimer = func() int64 { return getg().bubble.timers.wakeTime() }
+}
+
+//go:linkname lockstepRand
+func lockstepRand() uint64 {
+	if lockstep.seed != nil {
+		*lockstep.seed += 0x9e3779b97f4a7c15
+	}
+	return lockstepPeek()
+}
+
+func lockstepPeek() uint64 {
+	if lockstep.seed == nil {
+		return rand()
+	}
+	x := *lockstep.seed
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
+`
+
+// In a replacement, @ stands for the original text.
+var patches = []struct{ file, original, replacement string }{
+	{"runtime/synctest.go", "\ntype synctestDeadlockError struct", runtimeAdditions + "@"},
+	// A goroutine that waits for a mutex is idle, and the real time of its wait does not decide who gets the mutex.
+	{"runtime/runtime2.go", "return isIdleInSynctest[w]", "@ || w.isMutexWait()"},
+	{"runtime/sema.go", "func internal_sync_nanotime() int64 {", "@ return 1;"},
+	// Goroutines run in the order in which they became ready, and each runs until it blocks.
+	{"runtime/proc.go", "func runqput(pp *p, gp *g, next bool) {", "@ next = false;"},
+	{"runtime/proc.go", "func retake(now int64) uint32 {", "@ if lockstep.seed != nil { return 0 };"},
+	{"runtime/proc.go", "pp.schedtick%61 == 0", "lockstep.seed == nil && @"},
+	// The node's seed decides select statements, simultaneous timers and math/rand.
+	{"runtime/select.go", "cheaprandn(uint32(norder + 1))", "lockstepRand() % uint64(norder+1)"},
+	{"runtime/time.go", "t.rand = cheaprand()", "t.rand = uint32(lockstepRand())"},
+	{"math/rand/rand.go", "runtime_rand runtime.rand", "runtime_rand runtime.lockstepRand"},
+	{"math/rand/v2/rand.go", "runtime_rand runtime.rand", "runtime_rand runtime.lockstepRand"},
+	// Maps do not advance the seed, because libraries fill their caches only in the first schedule.
+	// A map that starts on the stack gets its hash seed elsewhere, so its order still varies if it grows beyond 8 entries.
+	{"runtime/rand.go", "func maps_rand() uint64 {", "@ return lockstepPeek();"},
+	{"runtime/rand.go", "globalRand.state.Init(*seed)", "clear(seed[:]); @"},
+	// A panic in any goroutine fails the step, and not the process.
+	{"runtime/panic.go", "preprintpanics(&p)", "if gp.bubble != nil { lockstep.onPanic(e) }; @"},
+}
+
+const rebuiltVariable = "LOCKSTEP_GO_REBUILT"
+
+// runPatched runs this program again with the patched runtime. mainFolder is used if the program was built from a list of files.
+func runPatched(mainFolder string) error {
+	info, hasInfo := debug.ReadBuildInfo()
+	if !hasInfo || os.Getenv(rebuiltVariable) != "" {
+		return errors.New("the Raft adapter cannot rebuild itself. Start it with `go run`, inside its module")
+	}
+	settings, err := exec.Command("go", "env", "-json", "GOROOT", "GOCACHE", "GOMODCACHE", "GOVERSION").Output()
+	if err != nil {
+		return fmt.Errorf("the Raft adapter needs the go command: %w", err)
+	}
+	env := decode[map[string]string]("the output of go env", settings)
+	root := env["GOROOT"]
+	folder := filepath.Join(env["GOCACHE"], fmt.Sprintf("lockstep-%.8x", sha256.Sum256(fmt.Append(settings, patches))))
+	if err := os.MkdirAll(folder, 0o777); err != nil {
+		return err
+	}
+	// A downloaded toolchain is in the module cache, whose paths an overlay cannot name.
+	if strings.HasPrefix(root, env["GOMODCACHE"]) {
+		root = filepath.Join(folder, "root")
+		if err := os.Symlink(env["GOROOT"], root); err != nil && !errors.Is(err, os.ErrExist) {
+			return err
+		}
+	}
+	overlay, err := writeOverlay(root, folder)
+	if err != nil {
+		return err
+	}
+	arguments := []string{"run", "-overlay", overlay}
+	for _, setting := range info.Settings {
+		if setting.Key == "-tags" || setting.Key == "-ldflags" {
+			arguments = append(arguments, setting.Key+"="+setting.Value)
+		}
+	}
+	arguments = append(arguments, strings.Replace(info.Path, "command-line-arguments", mainFolder, 1))
+	command := exec.Command(filepath.Join(root, "bin", "go"), append(arguments, os.Args[1:]...)...)
+	command.Stdin, command.Stdout, command.Stderr = os.Stdin, os.Stdout, os.Stderr
+	// An old go.mod selects timers that bubbles do not support, and a rand.Seed that all nodes would share.
+	command.Env = append(os.Environ(), rebuiltVariable+"=1", "GOROOT="+root, "GOTOOLCHAIN=local",
+		"GODEBUG="+os.Getenv("GODEBUG")+",asynctimerchan=0,randseednop=1,randautoseed=1")
+	return command.Run()
+}
+
+// writeOverlay returns the path of the file for -overlay.
+func writeOverlay(root, folder string) (string, error) {
+	sources, copies := map[string]string{}, map[string]string{}
+	for _, patch := range patches {
+		path := filepath.Join(root, "src", patch.file)
+		if sources[path] == "" {
+			source, err := os.ReadFile(path)
+			if err != nil {
+				return "", err
+			}
+			sources[path], copies[path] = string(source), filepath.Join(folder, strings.ReplaceAll(patch.file, "/", "-"))
+		}
+		if strings.Count(sources[path], patch.original) != 1 {
+			return "", fmt.Errorf("the Raft adapter does not support %s, because %s has changed. Update the library, or set GOTOOLCHAIN=go1.26.8",
+				runtime.Version(), patch.file)
+		}
+		sources[path] = strings.Replace(sources[path], patch.original, strings.Replace(patch.replacement, "@", patch.original, 1), 1)
+	}
+	for path, source := range sources {
+		if err := writeAtomically(copies[path], []byte(source)); err != nil {
+			return "", err
+		}
+	}
+	overlay := filepath.Join(folder, "overlay.json")
+	return overlay, writeAtomically(overlay, encode(map[string]any{"Replace": copies}))
+}
+
+// writeAtomically is needed because several adapters start at once.
+func writeAtomically(path string, content []byte) error {
+	partial := fmt.Sprint(path, ".", os.Getpid())
+	if err := os.WriteFile(partial, content, 0o666); err != nil {
+		return err
+	}
+	return os.Rename(partial, path)
+}
