@@ -22,9 +22,10 @@ const BUGS = [
   ],
   [
     'late-term',
-    'FollowerCopiesLeader',
+    'StateMachineSafety',
     `${ELECTION}; submit n1; restart n1; timer n1; deliver n1>n2 4; deliver n2>n1 2; deliver n1>n2 5
-    timer n2; deliver n2>n1 3 overlap; deliver n2>n1 4; deliver n1>n2 7`,
+    timer n2; deliver n2>n1 3 overlap; deliver n2>n1 4
+    deliver n2>n3 1; deliver n3>n2 1; submit n2; deliver n2>n3 3; deliver n3>n2 2; deliver n1>n2 7`,
   ],
   [
     'wrong-ack',
