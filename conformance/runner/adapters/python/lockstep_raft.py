@@ -251,14 +251,14 @@ class _Host:
             self.send(step["from"], result, {"reply": ids["request"]})
 
     async def request(self, step: Action, hook: Callable[..., object], arguments: list[object]) -> None:
-        """Runs a client's request, which the node may refuse."""
+        """Runs a client's request, which the node may refuse. The exceptions that a typo causes are bugs, and not refusals."""
         may_refuse = step["type"] != "Submit" or self.adapter.acknowledges
         try:
             result = hook(self.node, *arguments)
             may_refuse = True
             result = await _call(lambda: result)
-        except Exception:
-            if may_refuse:
+        except Exception as error:
+            if may_refuse and not isinstance(error, NameError | AttributeError | TypeError):
                 return
             raise
         if step["type"] == "Query":

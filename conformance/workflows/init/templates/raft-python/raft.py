@@ -1,7 +1,12 @@
 """A plain Raft, after Figure 2 of the paper. It knows nothing of Lockstep."""
 
+import asyncio
+import random
 from collections.abc import Callable
 from dataclasses import dataclass, field
+
+HEARTBEAT_SECONDS = 0.05
+ELECTION_SECONDS = (0.15, 0.3)
 
 
 @dataclass(frozen=True)
@@ -63,6 +68,18 @@ class Raft:
         self.votes: set[str] = set()
         self.next_index: dict[str, int] = {}
         self.match_index: dict[str, int] = {}
+        self.timer: asyncio.TimerHandle | None = None
+        self.reset_timer()
+
+    def reset_timer(self) -> None:
+        if self.timer:
+            self.timer.cancel()
+        seconds = HEARTBEAT_SECONDS if self.role == "leader" else random.uniform(*ELECTION_SECONDS)
+        self.timer = asyncio.get_running_loop().call_later(seconds, self.timeout)
+
+    def follow(self) -> None:
+        self.role = "follower"
+        self.reset_timer()
 
     def timeout(self) -> None:
         """Sends a leader's heartbeats. On any other node, starts an election."""
@@ -73,6 +90,7 @@ class Raft:
         self.disk.term += 1
         self.disk.voted_for = self.name
         self.votes.clear()
+        self.reset_timer()
         last = len(self.disk.log)
         for peer in self.peers:
             self.send(peer, RequestVote(self.disk.term, last, self.term_at(last)))
@@ -87,7 +105,8 @@ class Raft:
         if message.term > self.disk.term:
             self.disk.term = message.term
             self.disk.voted_for = None
-            self.role = "follower"
+            if self.role != "follower":
+                self.follow()
         match message:
             case RequestVote():
                 self.on_request_vote(sender, message)
@@ -104,6 +123,7 @@ class Raft:
         granted = request.term == self.disk.term and is_up_to_date and self.disk.voted_for in (None, sender)
         if granted:
             self.disk.voted_for = sender
+            self.reset_timer()
         self.send(sender, Vote(self.disk.term, granted))
 
     def on_vote(self, sender: str, vote: Vote) -> None:
@@ -117,6 +137,7 @@ class Raft:
             self.heartbeat()
 
     def heartbeat(self) -> None:
+        self.reset_timer()
         for peer in self.peers:
             self.replicate(peer)
 
@@ -127,7 +148,7 @@ class Raft:
     def on_append(self, sender: str, request: Append) -> None:
         is_current = request.term == self.disk.term
         if is_current:
-            self.role = "follower"
+            self.follow()
         last = request.prev_index + len(request.entries)
         success = is_current and request.prev_index <= len(self.disk.log) and self.term_at(request.prev_index) == request.prev_term
         if success:
