@@ -22,6 +22,9 @@ vars == <<currentTerm, state, log, commitIndex, applied, committed, past, last>>
 
 Quorum == {Q \in SUBSET Server : 2 * Cardinality(Q) > Cardinality(Server)}
 
+\* Whether server i takes the servers Q for a majority. RaftService overrides this.
+IsQuorum(i, Q) == Q \in Quorum
+
 CommittedEntries == [n \in DOMAIN committed |-> committed[n].entry]
 
 \* Only definitions without bounds are used, so Entry, MaxTerm and MaxIndex do not matter.
@@ -83,9 +86,6 @@ Observe(i, event, seen) ==
                     held    |-> [l \in Server |-> PossiblyHeld(l)]]
         /\ last' = [server |-> i, event |-> event]
 
-\* The next-state relation of the kit's own model, whose steps come from the code.
-Idle == UNCHANGED vars
-
 -----------------------------------------------------------------------------
 (* The first level is Figure 3 of the paper. Every Raft must satisfy it.   *)
 
@@ -93,7 +93,8 @@ Idle == UNCHANGED vars
 ElectionSafety == \A l \in past.leaders, i \in Server : state[i] = "Leader" /\ currentTerm[i] = l.term => i = l.server
 
 \* Leader Append-Only (section 5.3): a leader only appends to its log.
-LeaderAppendOnly == Log!LeaderAppendOnly
+LeaderAppendOnly ==
+    [][\A i \in Server : state[i] = "Leader" /\ state'[i] = "Leader" /\ currentTerm'[i] = currentTerm[i] => Log!IsPrefix(log[i], log'[i])]_log
 
 \* Log Matching (section 5.3): two logs with the same term at an index are identical up to that index.
 LogMatching == Log!LogMatching
@@ -137,7 +138,7 @@ CandidateStartsNewTerm == [][\A i \in Server : Becomes(i, "Candidate") => curren
 
 \* BecomeLeader (sections 5.2 and 5.4.1): a candidate needs a majority of votes in its term, from servers whose logs are not more up-to-date.
 ElectedByMajority ==
-    [][\A i \in Server : Becomes(i, "Leader") => currentTerm'[i] = currentTerm[i] /\ past.votes[i] \in Quorum]_vars
+    [][\A i \in Server : Becomes(i, "Leader") => currentTerm'[i] = currentTerm[i] /\ IsQuorum(i, past.votes[i])]_vars
 
 \* ClientRequest (section 5.3): a leader's new entries have its current term.
 LeaderWritesOwnTerm ==
@@ -157,7 +158,9 @@ DeletesOnlyConflicts ==
 
 \* Commit (section 5.3): a leader commits an entry only after a majority has stored it in the leader's term.
 CommitsWithMajority ==
-    [][\A i \in Server : CommitsFirst(i) /\ Leads(i) => Log!Holders(i, Len(committed')) \in Quorum]_vars
+    [][\A i \in Server : CommitsFirst(i) /\ Leads(i) =>
+        \* The leader may change the members in the same step.
+        \E Q \in {Log!Holders(i, Len(committed'))} : IsQuorum(i, Q) \/ IsQuorum(i, Q)']_vars
 
 \* Commit (section 5.4.2, Figure 8): a leader counts replicas only for entries of its own term, unless all servers have the entry.
 CommitsOwnTerm ==
@@ -182,5 +185,5 @@ RestartEndsLeadership == [][\A i \in Server : Restarts(i) => state'[i] # "Leader
 \* Election restriction (section 5.4.1): a server that lacks a committed entry cannot get a majority of votes.
 OnlyCompleteLogsCanWin ==
     last.event # "start" =>
-        \A i \in Server : Log!IsPrefix(CommittedEntries, log[i]) \/ {j \in Server : Log!UpToDate(log[i], log[j])} \notin Quorum
+        \A i \in Server : Log!IsPrefix(CommittedEntries, log[i]) \/ ~ IsQuorum(i, {j \in Server : Log!UpToDate(log[i], log[j])})
 =============================================================================

@@ -5,9 +5,11 @@
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster, Event, Message } from './cluster.ts';
-import { isFork } from './nodes.ts';
+import { Dice, FaultInjector } from './faults.ts';
+import { HOOKS, isFork, isUpToDate } from './nodes.ts';
+import type { Step } from './schedule.ts';
 
-/** Each run draws one of the weights of each move, as in swarm testing. */
+/** Each run draws one of the weights of each move, as in swarm testing. A move with the name of a hook needs that hook. */
 const MOVES = {
   elect: [3, 6],
   duel: [0, 0, 1, 4],
@@ -18,40 +20,54 @@ const MOVES = {
   restart: [0, 1, 2],
   late: [0, 1, 4],
   shuffle: [0, 0, 2],
+  isolate: [0, 0, 0, 1],
+  depose: [0, 1, 3],
+  query: [0, 1, 3],
+  transfer: [0, 0, 1, 4],
+  compact: [0, 1, 4],
+  reconfigure: [0, 0, 2, 6],
 } as const;
 
 type Move = keyof typeof MOVES;
 
-/** The most deliveries in one exchange. */
-const EXCHANGE = 30;
+/** A leader that is cut off gets one of these numbers of timers to step down. Many Rafts never do, so long waits are rare. */
+const ISOLATIONS: readonly number[] = [6, 6, 12, 12, 45];
 
-export class Adversary {
+const hasWon = ({ before, after }: Event): boolean => after.state === 'Leader' && before.state !== 'Leader';
+
+const isMajority = (group: readonly string[], voters: readonly string[]): boolean =>
+  2 * voters.filter((name) => group.includes(name)).length > voters.length;
+
+export class Adversary extends Dice {
   private readonly cluster: Cluster;
-  private readonly random: Random;
+  private readonly faults: FaultInjector;
   private readonly names: readonly string[];
   private readonly moves: Move[] = [];
-  /** The chances, in percent, of a fault after a delivery within a plan. */
-  private readonly odds: Readonly<Record<'restart' | 'late' | 'loss' | 'duplicate', number>>;
 
   constructor(cluster: Cluster, random: Random) {
+    super(random);
     this.cluster = cluster;
-    this.random = random;
     this.names = cluster.setup.names;
+    const missing: readonly string[] = HOOKS.filter((hook) => !cluster.supports(hook));
     let move: Move;
-    for (move in MOVES) this.moves.push(...Array<Move>(this.pick(MOVES[move])).fill(move));
-    this.odds = {
-      restart: this.pick([0, 0, 0, 3, 15]),
-      late: this.pick([0, 0, 5, 25]),
-      loss: this.pick([0, 0, 5, 20]),
-      duplicate: this.pick([0, 0, 0, 30]),
-    };
+    for (move in MOVES) if (!missing.includes(move)) this.moves.push(...Array<Move>(this.pick(MOVES[move])).fill(move));
+    // A change of members is most dangerous while only some nodes know of the one before.
+    const isChanging = new Set(this.names.map((name) => cluster.view(name).members.join())).size > 1;
+    if (isChanging && cluster.supports('reconfigure')) this.moves.push('reconfigure', 'depose', 'depose', 'depose');
+    this.faults = new FaultInjector(cluster, random);
   }
 
   /** Takes about this many more steps. */
   *play(steps: number): Waiting<void> {
     const { cluster } = this;
     const end = cluster.events.length + steps;
-    while (cluster.events.length < end && !cluster.isOver) yield* this[this.pick(this.moves)]();
+    // At the start, all nodes have the same term and can win.
+    if (cluster.events.length === 0 && this.chance(30)) yield* this.duel();
+    while (cluster.events.length < end && !cluster.isOver) {
+      yield* this[this.pick(this.moves)]();
+      if (this.chance(70) || cluster.events.length >= end) yield* this.faults.endPauses();
+      if (cluster.warnings.has('OnlyCompleteLogsCanWin') && this.chance(70)) yield* this.electIncomplete();
+    }
   }
 
   /** Stops as soon as the node leads, so that nobody has its entries yet. */
@@ -62,33 +78,171 @@ export class Adversary {
     // A former leader whose entries were overwritten may be misled by what it remembers, and by late replies.
     const overwritten = others.filter((name) => cluster.view(name).log.length < cluster.replicated(name));
     const node = this.pick(overwritten.length > 0 && this.chance(70) ? overwritten : others);
-    const voters = this.group(node, this.chance(70) ? Math.floor(this.names.length / 2) : undefined);
-    const hasWon = ({ before, after }: Event): boolean => after.state === 'Leader' && before.state !== 'Leader';
+    yield* this.campaign(node, this.chance(70) ? this.majority(node) : this.group(node));
+    // A new leader does not yet know what is committed.
+    if (this.moves.includes('reconfigure') && this.chance(50)) yield* this.reconfigure(node);
+    if (this.moves.includes('query') && this.chance(40)) yield* this.query(node);
+    if (this.chance(60) && cluster.view(node).state === 'Leader') yield* this.submit(node);
+    if (this.chance(overwritten.includes(node) ? 50 : this.faults.odds.late)) yield* this.faults.flood(node);
+  }
+
+  /** Turns a warning into harm: elects a node that lacks a committed entry, with the nodes that may vote for it. */
+  private *electIncomplete(): Waiting<void> {
+    const { cluster } = this;
+    for (const node of this.names) {
+      const view = cluster.view(node);
+      const voters = this.names.filter((name) => name !== node && isUpToDate(view, cluster.view(name)));
+      const canWin = view.members.every((members) => isMajority([node, ...voters], members));
+      if (!canWin || cluster.committed.every(({ term }, at) => view.log[at]?.term === term)) continue;
+      if (view.state === 'Leader') yield* cluster.take({ type: 'restart', node });
+      return yield* this.campaign(node, [node, ...voters]);
+    }
+  }
+
+  private *campaign(node: string, voters: readonly string[]): Waiting<void> {
+    const { cluster } = this;
     for (let attempt = 0; attempt < 3; attempt++) {
       const since = cluster.messages.length;
       // Voters may ignore candidates until they have timed out themselves.
       if (attempt === 1 && this.chance(40)) for (const voter of voters.slice(1)) yield* cluster.take({ type: 'timer', node: voter });
       const own = cluster.messages.length;
-      yield* cluster.takeAndWait({ type: 'timer', node });
-      if (this.chance(this.odds.late)) yield* this.late(node);
-      if (yield* this.exchange(voters, this.chance(90) ? own : since, hasWon)) break;
+      yield* this.faults.take({ type: 'timer', node });
+      if (this.chance(this.faults.odds.late)) yield* this.faults.late(node);
+      if (yield* this.faults.exchange(voters, this.chance(90) ? own : since, hasWon)) break;
     }
-    if (this.chance(60)) yield* this.submit(node);
-    if (this.chance(overwritten.includes(node) ? 50 : this.odds.late)) yield* this.flood(node);
+  }
+
+  /** A majority elects another leader and commits entries, while the old leader goes on serving clients. */
+  private *depose(): Waiting<void> {
+    const { cluster } = this;
+    const [old] = cluster.leaders();
+    if (old === undefined) return yield* this.elect();
+    if (cluster.supports('query') && this.chance(40)) yield* this.delayReplies(old);
+    if (this.chance(50)) yield* this.submit(old);
+    const changesMembers = this.moves.includes('reconfigure') && this.chance(50);
+    if (changesMembers) yield* this.change(old);
+    const node = this.pick(this.names.filter((name) => name !== old));
+    const voters = this.majority(node, old);
+    yield* this.campaign(node, voters);
+    if (cluster.view(node).state !== 'Leader') return;
+    if (changesMembers) yield* this.change(node);
+    yield* this.round({ type: 'submit', node }, changesMembers ? this.majority(node, old) : voters);
+    if (this.moves.includes('compact')) yield* cluster.take({ type: 'compact', node });
+    if (cluster.supports('query'))
+      yield* this.query(
+        old,
+        this.names.filter((name) => !voters.includes(name) || this.chance(20)),
+      );
+    if (this.chance(40)) yield* this.round({ type: 'timer', node }, [node, old]);
+  }
+
+  /** Lets a leader become ready for reads. The replies to its next requests stay in flight. */
+  private *delayReplies(node: string): Waiting<void> {
+    const { cluster } = this;
+    yield* this.round({ type: 'query', node }, this.names);
+    const since = cluster.messages.length;
+    yield* cluster.take({ type: this.pick(['query', 'timer'] as const), node });
+    for (const request of cluster.messages.slice(since)) yield* cluster.take(request);
+  }
+
+  /** Cuts a leader off until it steps down, and then gives it the messages that it has missed. */
+  private *isolate(node: string | undefined = this.leader()): Waiting<void> {
+    const { cluster } = this;
+    if (node === undefined || cluster.view(node).state !== 'Leader') return;
+    for (let left = this.pick(ISOLATIONS); left > 0 && cluster.view(node).state === 'Leader'; left--)
+      yield* cluster.take({ type: 'timer', node });
+    if (cluster.view(node).state !== 'Leader') yield* this.faults.backlog(node);
+  }
+
+  /** Old replies must not confirm a new read. */
+  private *query(node: string = this.anyNode(), group: readonly string[] = this.group(node)): Waiting<void> {
+    const since = this.cluster.messages.length;
+    yield* this.faults.take({ type: 'query', node });
+    if (this.chance(60)) yield* this.chance(50) ? this.faults.late(node) : this.faults.backlog(node);
+    yield* this.spread(node, group, since);
+  }
+
+  /** Hands over, and sometimes elects the old leader again, which must have forgotten the handover. */
+  private *transfer(): Waiting<void> {
+    const node = this.leader();
+    if (node === undefined) return;
+    const [, other = node, ...rest] = this.group(node);
+    if (this.chance(40)) yield* this.submit(node);
+    yield* this.round({ type: 'transfer', node, other }, this.chance(60) ? [node, other, ...rest] : [], hasWon);
+    if (this.chance(50)) return;
+    yield* this.chance(50) ? this.isolate(node) : this.depose();
+    if (this.cluster.view(node).state !== 'Leader') yield* this.campaign(node, this.names);
+  }
+
+  private *compact(node: string = this.anyNode()): Waiting<void> {
+    yield* this.faults.take({ type: 'compact', node });
+    if (this.chance(20)) yield* this.faults.restart(node);
+  }
+
+  /** Asks for a change or two, which reach nobody, a bare majority of the new voters, or everybody. */
+  private *reconfigure(node: string | undefined = this.leader()): Waiting<void> {
+    const { cluster } = this;
+    if (node === undefined) return;
+    const since = cluster.messages.length;
+    for (let left = this.pick([1, 1, 2]); left > 0; left--) yield* this.change(node);
+    if (this.chance(70)) yield* this.spread(node, this.chance(70) ? this.majority(node) : this.names, since);
+  }
+
+  private *change(node: string): Waiting<void> {
+    const removed = this.names.filter((name) => !this.cluster.view(node).members[0].includes(name));
+    const other = this.pick(removed.length > 0 && this.chance(30) ? removed : this.names);
+    yield* this.faults.take({ type: removed.includes(other) ? 'add' : 'remove', node, other });
+  }
+
+  private *round(step: Step, group: readonly string[], isEnd?: (event: Event) => boolean): Waiting<void> {
+    const since = this.cluster.messages.length;
+    yield* this.faults.take(step);
+    yield* this.spread(step.node, group, since, isEnd);
+  }
+
+  /** Exchanges messages after a request. A leader that has stayed silent may be waiting for its next heartbeat. */
+  private *spread(node: string, group: readonly string[], since: number, isEnd?: (event: Event) => boolean): Waiting<void> {
+    const { cluster } = this;
+    if (cluster.messages.length === since && cluster.view(node).state === 'Leader') yield* cluster.takeAndWait({ type: 'timer', node });
+    yield* this.faults.exchange(group, since, isEnd);
   }
 
   /** Two nodes time out together, and ask for votes one after the other. */
   private *duel(): Waiting<void> {
     const { cluster } = this;
-    const rivals = this.group(this.pick(this.names), 1);
+    // Only two nodes that reach the same term compete for the same votes.
+    const termOf = (name: string): number => (cluster.view(name).state === 'Leader' ? Number.NaN : cluster.view(name).term);
+    const pairs = this.names.flatMap((a) => this.names.filter((b) => a !== b && termOf(a) === termOf(b)).map((b) => [a, b]));
+    const rivals = this.random.pick(this.chance(80) ? pairs : []) ?? this.group(this.pick(this.names), 1);
     const since = cluster.messages.length;
     for (const node of rivals) yield* cluster.take({ type: 'timer', node });
+    // With PreVote, both rivals need a first round to become candidates.
+    for (const node of rivals)
+      if (cluster.view(node).state === 'Follower')
+        yield* this.faults.exchange(
+          this.names.filter((name) => name === node || !rivals.includes(name)),
+          since,
+          ({ after }) => after.state === 'Candidate',
+        );
+    if (this.chance(this.faults.odds.race > 0 ? 80 : 20)) yield* this.askAtOnce(rivals);
     const isBrief = this.chance(60);
     for (const node of rivals) {
       const voters = this.names.filter((name) => name === node || (!rivals.includes(name) && this.chance(80)));
-      yield* this.exchange(voters, since, ({ after }) => isBrief && after.state === 'Leader');
+      yield* this.faults.exchange(voters, since, ({ after }) => isBrief && after.state === 'Leader');
       if (this.chance(25)) yield* cluster.take({ type: 'restart', node: this.pick(voters) });
+      else if (node === rivals[0] && this.chance(15)) yield* this.isolate(node);
     }
+  }
+
+  /** Each voter gets the second rival's request before it has finished with the first. */
+  private *askAtOnce(rivals: readonly string[]): Waiting<void> {
+    const { cluster } = this;
+    const since = cluster.messages.length;
+    for (const voter of this.names) {
+      const [first, second] = rivals.map((node) => cluster.link(node, voter).at(-1));
+      if (first?.status === 'sent' && second?.status === 'sent') yield* this.faults.race(first, second);
+    }
+    for (const reply of cluster.messages.slice(since)) if (reply.status === 'sent') yield* cluster.take(reply);
   }
 
   /** Lets a leader, which may be a deposed one, reach some of the nodes. */
@@ -106,8 +260,8 @@ export class Adversary {
       from === node && sender.state === 'Leader' && sender.term === cluster.view(node).term;
     const since = this.chance(35) ? Math.max(0, cluster.messages.findIndex(isOfTerm)) : cluster.messages.length;
     for (let beats = this.pick([1, 1, 2, 3]); beats > 0 && cluster.view(node).state === 'Leader'; beats--) {
-      yield* cluster.takeAndWait({ type: this.chance(20) ? 'submit' : 'timer', node });
-      if (yield* this.exchange(group, since, isEnd)) return;
+      yield* this.faults.take({ type: this.chance(20) ? 'submit' : 'timer', node });
+      if (yield* this.faults.exchange(group, since, isEnd)) return;
     }
   }
 
@@ -119,7 +273,7 @@ export class Adversary {
     for (let left = 2 + this.random.below(8); left > 0; left--) yield* cluster.take({ type: 'submit', node });
     const since = cluster.messages.length;
     yield* cluster.takeAndWait({ type: 'timer', node });
-    yield* this.exchange(this.names, since, () => false);
+    yield* this.faults.exchange(this.names, since);
     yield* this.submit(node);
   }
 
@@ -132,22 +286,11 @@ export class Adversary {
   }
 
   private *restart(): Waiting<void> {
-    yield* this.cluster.take({ type: 'restart', node: this.recentNode() });
+    yield* this.faults.restart(this.recentNode());
   }
 
-  /** Delivers some delayed or duplicated messages to one node. */
-  private *late(node: string = this.recentNode()): Waiting<void> {
-    const { cluster } = this;
-    const all = cluster.messages.filter((message) => message.node === node && cluster.canDeliver(message));
-    const some = this.chance(40) ? all.slice(-4) : all;
-    for (let left = Math.min(some.length, this.pick([1, 1, 3, 6])); left > 0; left--) yield* cluster.take(this.pick(some));
-  }
-
-  /** Delivers the messages of earlier terms to one node. */
-  private *flood(node: string): Waiting<void> {
-    const { cluster } = this;
-    const old = cluster.messages.filter((m) => m.node === node && m.sender.term < cluster.view(node).term && cluster.canDeliver(m));
-    for (const message of old.slice(-EXCHANGE)) yield* cluster.take(message);
+  private *late(): Waiting<void> {
+    yield* this.faults.late(this.recentNode());
   }
 
   /** Delivers recent messages in any order. */
@@ -156,22 +299,6 @@ export class Adversary {
       const message = this.random.pick(this.cluster.messages.slice(-12).filter(({ status }) => status === 'sent'));
       if (message !== undefined) yield* this.cluster.take(message);
     }
-  }
-
-  /** Delivers the messages within a group in order, from a position in the list of all messages. @returns whether `isEnd` has ended it */
-  private *exchange(group: readonly string[], since: number, isEnd: (event: Event) => boolean): Waiting<boolean> {
-    const { cluster, odds } = this;
-    for (let [at, left] = [since, EXCHANGE]; at < cluster.messages.length && left > 0; at++) {
-      const message = cluster.messages[at];
-      if (message?.status !== 'sent' || !group.includes(message.from) || !group.includes(message.node) || this.chance(odds.loss)) continue;
-      left -= 1;
-      const event = yield* this.chance(90) ? cluster.takeAndWait(message) : cluster.take(message);
-      if (this.chance(odds.duplicate)) yield* cluster.take(message);
-      if (this.chance(odds.restart)) yield* cluster.take({ type: 'restart', node: message.node });
-      if (this.chance(odds.late)) yield* this.late(message.node);
-      if (event === undefined || isEnd(event)) return true;
-    }
-    return false;
   }
 
   private leader(): string | undefined {
@@ -190,13 +317,17 @@ export class Adversary {
     return group;
   }
 
-  private pick<T>(items: readonly T[]): T {
-    const item = this.random.pick(items);
-    if (item === undefined) throw new Error('internal: there is nothing to choose from');
-    return item;
+  /** A node, followed by just enough others for a majority of the voters that it counts. */
+  private majority(node: string, without?: string): readonly string[] {
+    const group = [node];
+    for (const voters of this.cluster.view(node).members) {
+      const others = voters.filter((name) => name !== without && !group.includes(name));
+      while (others.length > 0 && !isMajority(group, voters)) group.push(...others.splice(this.random.below(others.length), 1));
+    }
+    return group;
   }
 
-  private chance(percent: number): boolean {
-    return this.random.below(100) < percent;
+  private anyNode(): string {
+    return this.random.pick(this.chance(65) ? this.cluster.leaders() : []) ?? this.pick(this.names);
   }
 }

@@ -2,10 +2,11 @@
 import { usageError } from '../../checker/index.ts';
 import { type AnyBinding, anyBinding, BindingError, suggestion } from '../../runner/index.ts';
 import { ChildDriver, COMMAND, type Command, type FieldRule, FUNCTION, fieldMisfits, TIMEOUT } from '../../runner/index-node.ts';
+import type { RaftAdapter } from './adapter.ts';
 import type { Faults } from './cluster.ts';
-import { InProcessNodes, type RaftAdapter } from './in-process.ts';
+import { InProcessNodes } from './in-process.ts';
 import { specPath } from './judge.ts';
-import type { Nodes } from './nodes.ts';
+import { type Nodes, statusOf } from './nodes.ts';
 import { type RaftRule, RULES } from './rules.ts';
 import { MAX_NODES, parseSchedule, type Schedule } from './schedule.ts';
 
@@ -23,6 +24,8 @@ export interface RaftOptions {
   readonly duplicates?: boolean | undefined;
   /** Set it to false if the node stores nothing. In JavaScript, restarts also need `restart`. */
   readonly restarts?: boolean | undefined;
+  /** Set it to false if your transport awaits each async handler before it starts the next. */
+  readonly overlaps?: boolean | undefined;
   /** The sizes of the clusters. The default is 3, 4 and 5. */
   readonly nodes?: readonly number[] | undefined;
   /** The number of schedules to generate. */
@@ -72,6 +75,7 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
       isOrdered: network === 'ordered',
       duplicates: options.duplicates ?? network !== 'ordered',
       restarts: options.restarts ?? canRestart,
+      overlaps: options.overlaps ?? true,
     },
     sizes: options.nodes ?? SIZES,
     schedules: (options.schedules ?? []).map(parseSchedule),
@@ -103,7 +107,9 @@ export function withSchedule(binding: AnyBinding, schedule: string): RaftBinding
 function childNodes(driver: ChildDriver): Nodes {
   function* ask(request: Parameters<ChildDriver['keep']>[0]): ReturnType<Nodes['step']> {
     const seen = yield* driver.keep(request);
-    return 'error' in seen ? seen : { ...seen, sent: seen.sent?.map(({ to, ...parts }) => ({ to, message: parts })) };
+    if ('error' in seen) return seen;
+    const { kit, ...variables } = seen.variables;
+    return { variables, status: statusOf(kit ?? {}), sent: seen.sent?.map(({ to, ...parts }) => ({ to, message: parts })) };
   }
   return {
     get pending() {
@@ -111,7 +117,6 @@ function childNodes(driver: ChildDriver): Nodes {
     },
     create: (node, names) => ask({ node, create: { peers: names.filter((name) => name !== node) } }),
     step: (node, step) => ask({ node, step: step.type === 'Deliver' ? { ...step, ...Object(step.message) } : step }),
-    isDue: () => false,
     content: (parts) => Object(parts).message ?? Object(parts).payload,
     // biome-ignore lint/correctness/useYield: only nodes in this thread must wait for their teardown
     *close() {
@@ -131,11 +136,12 @@ const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   network: oneOf('lossy', 'ordered'),
   duplicates: oneOf(true, false),
   restarts: oneOf(true, false),
+  overlaps: oneOf(true, false),
   nodes: [`a list of numbers from 2 to ${MAX_NODES}`, (x) => Array.isArray(x) && x.length > 0 && x.every(isSize)],
   runs: ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0],
   schedules: STRINGS,
   timeout: TIMEOUT,
 };
 const OF_COMMAND = { ...COMMON, kit: oneOf('raft'), command: COMMAND };
-const FUNCTIONS = ['create', 'deliver', 'submit', 'read', 'tick', 'restart', 'teardown'];
-const OF_ADAPTER = { ...COMMON, ...Object.fromEntries(FUNCTIONS.map((name) => [name, FUNCTION])) };
+const FUNCTIONS = ['create', 'deliver', 'submit', 'read', 'tick', 'restart', 'teardown', 'query', 'transfer', 'compact', 'reconfigure'];
+const OF_ADAPTER = { ...COMMON, acknowledges: oneOf(true, false), ...Object.fromEntries(FUNCTIONS.map((name) => [name, FUNCTION])) };

@@ -16,16 +16,24 @@ const HEARTBEATS_PER_COMMAND = 4;
 /** The deliveries for each node between two timers. Nodes may answer each other for ever. */
 const DELIVERIES = 20;
 
+/** A leader that has once begun a handover gets this many more heartbeats to give it up, which takes an election timeout or two. */
+const HANDOVER_HEARTBEATS = 200;
+
+export function hasHandedOver({ events }: Cluster, node: string | undefined): boolean {
+  return events.some(({ step }) => step.type === 'transfer' && step.node === node);
+}
+
 export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> {
   if (cluster.isOver) return;
   const { judge } = cluster.setup;
   const names = cluster.setup.names.filter((name) => !down.includes(name));
   const random = new Random(1);
-  const oldCommands = cluster.commands.length;
+  const oldCommands = cluster.clients.commands.length;
   const heartbeats = HEARTBEATS + 2 * Math.max(...names.map((name) => cluster.view(name).log.length));
   let [next, leaders] = [cluster.messages.length, 0];
   cluster.healedAt = cluster.events.length;
   cluster.down = down;
+  for (const name of cluster.setup.names) yield* cluster.finish(name);
 
   function* round(type: 'timer' | 'submit', node: string): Waiting<void> {
     // Waiting helps code that batches its messages, and harms code with very short timeouts.
@@ -39,11 +47,24 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
     }
   }
 
+  const commands = (): readonly string[] => cluster.clients.commands.slice(oldCommands);
   const isDone = (): boolean => {
-    const commands = cluster.commands.slice(oldCommands);
-    const applies = names.every((name) => cluster.view(name).applied !== undefined);
-    return cluster.isOver || judge.holds(applies ? 'AllHaveApplied' : 'AllHaveCommitted', names, commands);
+    // A node that has been removed gets no entries.
+    const newest = names.map((name) => cluster.view(name)).reduce((a, b) => (b.commitIndex > a.commitIndex ? b : a));
+    const voters = names.filter((name) => newest.members[0].includes(name));
+    const applies = voters.every((name) => cluster.view(name).applied !== undefined);
+    return cluster.isOver || (voters.length > 0 && judge.holds(applies ? 'AllHaveApplied' : 'AllHaveCommitted', voters, commands()));
   };
+
+  /** On a real clock, the heartbeats of a leader that refuses all commands would prevent the election that cures it. */
+  function* awaitHandover(leader: string): Waiting<void> {
+    for (let beat = 0; beat < HANDOVER_HEARTBEATS; beat++) {
+      if (cluster.isOver || judge.holds('HandoverEnds', [leader], commands())) return;
+      yield* round(beat % HEARTBEATS_PER_COMMAND === 0 ? 'submit' : 'timer', leader);
+    }
+    const { term, members } = cluster.view(leader);
+    if (members.flat().every((name) => down.includes(name) || cluster.view(name).term === term)) cluster.breaks('HandoverEnds');
+  }
 
   for (let timeouts = TIMEOUTS * names.length; timeouts > 0 && leaders < LEADERS; timeouts--) {
     const leader = cluster.leaders().find((name) => names.includes(name));
@@ -54,6 +75,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
       if (isDone()) return;
     }
     if (beat === heartbeats) leaders += 1;
+    if (leader !== undefined && hasHandedOver(cluster, leader)) yield* awaitHandover(leader);
     // A follower may need its own timer to apply entries, or to tell the leader of a newer term.
     const first = random.below(names.length);
     const others = [...names.slice(first), ...names.slice(0, first)];

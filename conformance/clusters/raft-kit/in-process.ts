@@ -1,52 +1,12 @@
 /** Runs JavaScript nodes in this thread, each with a virtual clock of its own. */
 import { deserialize, serialize } from 'node:v8';
 import { Random, TlaError } from '../../checker/index.ts';
-import { type Failure, requireFields, toJson, typedAs, type Waiting } from '../../runner/index.ts';
+import { type Failure, type Fields, requireFields, toJson, typedAs, type Waiting } from '../../runner/index.ts';
 import { Clock, Tracker, Work } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
-import type { Input, Nodes, Output } from './nodes.ts';
-
-/** What the kit gives to a node that exchanges messages of type `M`. */
-export interface RaftWorld<M = unknown> {
-  /** The node's name: n1, n2 and so on. */
-  readonly node: string;
-  /** The names of the other nodes. */
-  readonly peers: readonly string[];
-  /** Sends a copy of a message. */
-  readonly send: (to: string, message: M) => void;
-  /** Sends a request, and resolves to the result of the receiver's `deliver`. It rejects after a second of virtual time without a reply. */
-  readonly call: <R = unknown>(to: string, request: M) => Promise<R>;
-}
-
-/** What `read` returns. Indexes count from 1. */
-export interface RaftState {
-  readonly term: number | bigint;
-  /** `follower`, `precandidate`, `candidate` or `leader`, in any case. */
-  readonly role: string;
-  /** The entries after the snapshot. `command` is the string that `submit` received, and anything else for other entries. */
-  readonly log: readonly { readonly term: number | bigint; readonly command?: unknown }[];
-  readonly commitIndex: number | bigint;
-  /** The number of entries that a snapshot has replaced. */
-  readonly snapshotIndex?: number | bigint;
-  /** The commands in the state machine, in order. */
-  readonly applied?: readonly unknown[];
-}
-
-/** The functions that bind a node `N` with messages `M`. Each may be async. */
-export interface RaftAdapter<N, M> {
-  create(world: RaftWorld<M>): N | Promise<N>;
-  /** If the message came from `world.call`, the result is the reply. */
-  deliver(node: N, message: M, from: string): unknown;
-  /** Gives a leader a command. A promise that it returns may reject, or never settle. */
-  submit(node: N, command: string): unknown;
-  read(node: N): RaftState | Promise<RaftState>;
-  /** Fires the node's next timer, or lets some time pass. Code that uses `setTimeout` or `setInterval` needs no `tick`. */
-  tick?(node: N): unknown;
-  /** Makes a new node from what a crashed one has stored. The old node's timers never fire, and its messages are lost. */
-  restart?(node: N, world: RaftWorld<M>): N | Promise<N>;
-  /** Releases a node's resources at the end of a run. */
-  teardown?(node: N): unknown;
-}
+import type { RaftAdapter, RaftWorld } from './adapter.ts';
+import { diskOf } from './disk.ts';
+import { type Answer, answerOf, type Feature, HOOKS, type Input, type Nodes, type Output } from './nodes.ts';
 
 interface Envelope {
   readonly bytes: Buffer;
@@ -54,6 +14,8 @@ interface Envelope {
   readonly request?: number;
   readonly reply?: number;
 }
+
+type Handled = Exclude<Input, { type: 'Restart' }>;
 
 /** A node between two restarts. */
 interface Life<N> {
@@ -63,22 +25,32 @@ interface Life<N> {
   readonly clock: Clock;
   readonly outbox: { readonly to: string; readonly message: Envelope }[];
   readonly calls: Map<number, (reply: unknown) => void>;
+  readonly answers: Answer[];
+  readonly durable: Map<string, unknown>;
+  /** Each function ends a pause. */
+  readonly paused: (() => void)[];
+  /** The deliveries that start together with the next step. */
+  readonly overlapping: Handled[];
 }
 
 const CALL_TIMEOUT_MS = 1000;
 const WAIT_MS = 10;
 
 export class InProcessNodes<N, M> implements Nodes {
-  refusal: string | undefined;
+  readonly refusals: Map<Input['type'], string> = new Map();
   private readonly adapter: RaftAdapter<N, M>;
   private readonly seconds: number;
   private readonly tracker: Tracker = new Tracker();
   private readonly lives: Map<string, Life<N>> = new Map();
+  private readonly supports: Feature[];
   private calls = 0;
+  /** The pauses of the current step so far, and the number of the pause to hold. */
+  private pauses = { reached: 0, held: 0 };
 
   constructor(adapter: RaftAdapter<N, M>, seconds: number) {
     this.adapter = adapter;
     this.seconds = seconds;
+    this.supports = HOOKS.filter((hook) => adapter[hook]);
   }
 
   get pending(): string | undefined {
@@ -88,16 +60,12 @@ export class InProcessNodes<N, M> implements Nodes {
   *create(name: string, names: readonly string[]): Waiting<Output | Failure> {
     yield* this.remove(name);
     const clock = new Clock(Random.forRun(1, names.indexOf(name)));
-    return yield* this.observed(this.begin(name, names, clock, (world) => this.adapter.create(world)));
+    return yield* this.observed(this.begin(name, names, clock, new Map(), (world) => this.adapter.create(world)));
   }
 
   step(name: string, input: Input): Waiting<Output | Failure> {
+    this.pauses = { reached: 0, held: input.pause ?? 0 };
     return this.observed(this.act(name, input));
-  }
-
-  isDue(name: string): boolean {
-    const clock = this.lives.get(name)?.clock;
-    return clock?.pending().some(({ due }) => due <= clock.now + WAIT_MS) === true;
   }
 
   content(message: unknown): unknown {
@@ -122,10 +90,30 @@ export class InProcessNodes<N, M> implements Nodes {
     }
   }
 
-  private *begin(name: string, names: readonly string[], clock: Clock, make: (world: RaftWorld<M>) => N | Promise<N>): Waiting<Life<N>> {
-    const parts: Omit<Life<N>, 'node'> = { names, clock, work: new Work(false, clock), outbox: [], calls: new Map() };
+  private *begin(
+    name: string,
+    names: readonly string[],
+    clock: Clock,
+    durable: Map<string, unknown>,
+    make: (world: RaftWorld<M>) => N | Promise<N>,
+  ): Waiting<Life<N>> {
+    const parts: Omit<Life<N>, 'node'> = {
+      names,
+      clock,
+      work: new Work(false, clock),
+      outbox: [],
+      calls: new Map(),
+      answers: [],
+      durable,
+      paused: [],
+      overlapping: [],
+    };
+    const pause = (): Promise<void> =>
+      ++this.pauses.reached === this.pauses.held ? new Promise((resolve) => parts.paused.push(resolve)) : Promise.resolve();
     const world: RaftWorld<M> = {
       node: name,
+      pause,
+      disk: diskOf(durable, pause),
       peers: names.filter((peer) => peer !== name),
       send: (to, message) => void parts.outbox.push({ to, message: { bytes: bytesOf(message) } }),
       call: (to, request) => {
@@ -152,24 +140,64 @@ export class InProcessNodes<N, M> implements Nodes {
     if (input.type === 'Restart') {
       const clock = new Clock(life.clock.random);
       clock.now = life.clock.now + 1;
-      return yield* this.begin(name, names, clock, (world) => (this.adapter.restart ? this.adapter.restart(node, world) : node));
+      return yield* this.begin(name, names, clock, new Map(life.durable), (world) =>
+        this.adapter.restart ? this.adapter.restart(node, world) : node,
+      );
     }
-    // A handler may wait for later messages, so its promise is not awaited.
-    const result = this.tracker.run(work, () => this.handle(life, input));
-    if (result instanceof Promise)
-      result.catch((error: unknown) => {
-        if (input.type === 'Submit') this.refusal = messageOf(error);
-        else work.failure ??= { error };
-      });
+    life.overlapping.push(input);
+    if (input.overlaps) return life;
+    for (const next of life.overlapping.splice(0)) {
+      // A handler may wait for later messages, so its promise is not awaited.
+      const result = this.tracker.run(work, () => this.handle(life, next));
+      if (result instanceof Promise)
+        result.catch((error: unknown) => {
+          work.failure ??= { error };
+        });
+    }
     yield* this.settle(work);
     return life;
   }
 
-  private handle({ node, clock, outbox, calls }: Life<N>, input: Exclude<Input, { type: 'Restart' }>): unknown {
+  /** Calls a hook that may refuse. The errors of the language itself are bugs, and not refusals. */
+  private request({ type }: Input, hook: () => unknown, onResult: (result: unknown) => unknown = () => {}): unknown {
+    const onError = (error: unknown): void => {
+      if (error instanceof TypeError || error instanceof ReferenceError || error instanceof TlaError) throw error;
+      this.refusals.set(type, messageOf(error));
+    };
+    try {
+      const result = hook();
+      // An object may be a promise of another library.
+      return typeof result === 'object' ? Promise.resolve(result).then(onResult, onError) : onResult(result);
+    } catch (error) {
+      return onError(error);
+    }
+  }
+
+  private handle({ node, work, clock, outbox, calls, answers, paused }: Life<N>, input: Handled): unknown {
     const { adapter } = this;
     switch (input.type) {
       case 'Submit':
-        return adapter.submit(node, input.command);
+        return this.request(
+          input,
+          () => adapter.submit(node, input.command),
+          (result) => adapter.acknowledges && result !== false && answers.push({ id: input.command, value: '' }),
+        );
+      case 'Query':
+        return this.request(
+          input,
+          () => adapter.query?.(node),
+          (result) => answers.push(answerOf(input.id, result)),
+        );
+      case 'Transfer':
+        return this.request(input, () => adapter.transfer?.(node, input.to));
+      case 'Compact':
+        return this.request(input, () => adapter.compact?.(node));
+      case 'Reconfigure':
+        return this.request(input, () =>
+          adapter.reconfigure?.(node, { change: input.change, member: input.member, members: input.members }),
+        );
+      case 'Resume':
+        return paused.shift()?.();
       case 'Wait':
         return clock.advance(WAIT_MS);
       case 'Tick': {
@@ -182,6 +210,8 @@ export class InProcessNodes<N, M> implements Nodes {
         const message = deserialize(Buffer.from(bytes));
         if (reply !== undefined) return calls.get(reply)?.(message);
         const result = adapter.deliver(node, message, input.from);
+        // Only async handlers can overlap.
+        if (work.hasTasks && !this.supports.includes('overlap')) this.supports.push('overlap');
         if (request === undefined) return result;
         return Promise.resolve(result).then((value) => outbox.push({ to: input.from, message: { bytes: bytesOf(value), reply: request } }));
       }
@@ -190,14 +220,37 @@ export class InProcessNodes<N, M> implements Nodes {
 
   private *observed(step: Waiting<Life<N>>): Waiting<Output | Failure> {
     try {
-      const { node, work, outbox } = yield* step;
-      const where = 'The result of `read`';
-      const state = yield* this.finish(work, 'read', () => this.adapter.read(node));
-      return { variables: requireFields(toJson(state, where), where), sent: outbox.splice(0) };
+      const life = yield* step;
+      const pauses = this.pauses.reached;
+      // `read` may use the storage, and must not be held.
+      this.pauses.held = 0;
+      const variables = yield* this.read(life);
+      const { clock, outbox, answers, paused } = life;
+      const due = [...clock.timers.values()].some((timer) => timer.due <= clock.now + WAIT_MS);
+      return {
+        variables,
+        sent: outbox.splice(0),
+        status: { supports: this.supports, answers: answers.splice(0), pauses, paused: paused.length, due },
+      };
     } catch (error) {
+      this.pauses.held = 0;
       if (error instanceof TlaError) throw error;
       return { error: messageOf(error), cause: error };
     }
+  }
+
+  private *read({ node, work, paused }: Life<N>): Waiting<Fields> {
+    const where = 'The result of `read`';
+    const fieldsOf = (state: unknown): Fields => requireFields(toJson(state, where), where);
+    if (paused.length === 0) return fieldsOf(yield* this.finish(work, 'read', () => this.adapter.read(node)));
+    // During a pause, `read` may wait for a lock, or fail on a half-updated state.
+    let fields: Fields = {};
+    const attempt = async (): Promise<void> => {
+      fields = fieldsOf(await this.adapter.read(node));
+    };
+    this.tracker.run(work, attempt).catch(() => {});
+    yield* this.settle(work);
+    return fields;
   }
 
   /** Calls a function that must return without the help of timers or other nodes. */

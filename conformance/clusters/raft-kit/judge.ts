@@ -1,4 +1,4 @@
-/** Evaluates RaftObserved.tla on what the nodes show. */
+/** Evaluates RaftService.tla, which extends RaftObserved.tla, on what the nodes show. */
 import { join } from 'node:path';
 import {
   type Audit,
@@ -24,9 +24,9 @@ import {
 import { findModule, packageRoot } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { View } from './nodes.ts';
-import { type RaftRule, SAFETY_RULES, STEP_RULES } from './rules.ts';
+import { PROPERTIES, type RaftRule } from './rules.ts';
 
-export const specPath = (): string => join(packageRoot(), 'spec/raft-kit/RaftObserved.tla');
+export const specPath = (): string => join(packageRoot(), 'spec/raft-kit/RaftService.tla');
 
 let loaded: ResolvedModule | undefined;
 
@@ -41,16 +41,32 @@ function specification(): ResolvedModule {
 /** The place of a definition, and the comment above it. */
 export function definitionOf(name: string): { readonly place: string; readonly comment: string } {
   const loc = specification().lookup(name)?.loc;
-  if (loc === undefined) throw new Error(`internal: RaftObserved has no definition ${name}`);
+  if (loc === undefined) throw new Error(`internal: RaftService has no definition ${name}`);
   return { place: formatLoc(loc), comment: (loc.source.text.split('\n')[loc.line - 2] ?? '').replace('\\*', '').trim() };
 }
 
-const INVARIANT = /Safety$|^(LogMatching|LeaderCompleteness|CommitIndexWithinLog|OnlyCompleteLogsCanWin)$/;
+const INVARIANT =
+  /Safety$|^(LogMatching|LeaderCompleteness|CommitIndexWithinLog|OnlyCompleteLogsCanWin|AppliesInOrder|AcknowledgedIsKept|MembersFollowLog)$/;
 
 export function configText(names: readonly string[], rules: readonly RaftRule[], next: string): string {
   const checks = rules.map((rule) => `${INVARIANT.test(rule) ? 'INVARIANT' : 'PROPERTY'} ${rule}`);
   const constants = names.map((name) => `${name} = ${name}`);
-  return [next, `CONSTANT Server = {${names.join(', ')}} ${constants.join(' ')}`, ...checks, 'CHECK_DEADLOCK FALSE', ''].join('\n');
+  return [
+    next,
+    `CONSTANT Server = {${names.join(', ')}} ${constants.join(' ')} IsQuorum <- IsQuorumOfMembers`,
+    ...checks,
+    'CHECK_DEADLOCK FALSE',
+    '',
+  ].join('\n');
+}
+
+/** The parameters of ObserveService. */
+export interface Observation {
+  readonly node: string;
+  readonly event: 'start' | 'restart' | 'step';
+  readonly view: View;
+  readonly commands: readonly string[];
+  readonly confirmed: readonly string[];
 }
 
 /** Follows one cluster at a time. */
@@ -65,13 +81,12 @@ export class Judge {
   private state: readonly number[] = [];
 
   constructor(names: readonly string[], audit: AuditMode | undefined) {
-    const all = [...SAFETY_RULES, ...STEP_RULES];
-    const config = parseConfig({ path: 'RaftObserved.cfg', text: configText(names, all, 'INIT Init NEXT Idle') });
+    const config = parseConfig({ path: 'RaftService.cfg', text: configText(names, PROPERTIES, 'INIT ServiceInit NEXT Idle') });
     const model = buildModel(specification(), config, this.heap);
-    const calls = { actions: ['Observe'], values: ['AllHaveCommitted', 'AllHaveApplied'], next: [] };
+    const calls = { actions: ['ObserveService'], values: ['AllHaveCommitted', 'AllHaveApplied', 'HandoverEnds'], next: [] };
     const program = compileProgram(withoutProperties(model), plainLayout(model.module), { calls, cached: false });
     const steps = actionProperties(model);
-    this.rules = all.map((name) => {
+    this.rules = PROPERTIES.map((name) => {
       const found = [...model.invariants, ...steps].find((one) => one.name === name);
       if (found === undefined) throw new Error(`internal: the rule ${name} is not checked`);
       const isOfStep = steps.includes(found);
@@ -90,11 +105,18 @@ export class Judge {
   }
 
   /** Returns the rules that a change of one node breaks. @param isAudited whether the reference interpreter evaluates the rules too */
-  observe(name: string, event: 'start' | 'restart' | 'step', view: View, isAudited: boolean): readonly RaftRule[] {
+  observe({ node, event, view, commands, confirmed }: Observation, isAudited: boolean): readonly RaftRule[] {
     const { program, heap, audit, state: before } = this;
     this.observed += 1;
     loadValues(program, before);
-    program.perform('Observe', heap.model(name), heap.str(event), this.valueOf(view));
+    program.perform(
+      'ObserveService',
+      heap.model(node),
+      heap.str(event),
+      this.valueOf(view),
+      this.setOf('str', commands),
+      this.setOf('str', confirmed),
+    );
     if (this.state === before) throw new Error('internal: Observe is not enabled');
     program.assign(this.state);
     const broken = this.rules.filter(({ holds }) => !holds());
@@ -103,15 +125,18 @@ export class Judge {
     return broken.map((rule) => rule.name);
   }
 
-  holds(goal: 'AllHaveCommitted' | 'AllHaveApplied', names: readonly string[], commands: readonly string[]): boolean {
+  holds(goal: 'AllHaveCommitted' | 'AllHaveApplied' | 'HandoverEnds', names: readonly string[], commands: readonly string[]): boolean {
     const { program, heap } = this;
-    const servers = names.map((name) => heap.model(name));
-    const values = commands.map((command) => heap.str(command));
     loadValues(program, this.state);
-    return heap.toText(program.value(goal, setOf(heap, servers), setOf(heap, values))) === 'TRUE';
+    return heap.toText(program.value(goal, this.setOf('model', names), this.setOf('str', commands))) === 'TRUE';
   }
 
-  private valueOf({ term, state, log, commitIndex, applied = [] }: View): number {
+  private setOf(kind: 'model' | 'str', names: readonly string[]): number {
+    const values = names.map((name) => this.heap[kind](name));
+    return setOf(this.heap, values);
+  }
+
+  private valueOf({ term, state, log, commitIndex, members, applied = [] }: View): number {
     const { heap } = this;
     const entries = log.map((entry) =>
       getOrCompute(this.entries, `${entry.term} ${entry.value}`, () =>
@@ -119,12 +144,14 @@ export class Judge {
       ),
     );
     const commands = applied.map((command) => heap.str(command));
+    const voters = members.map((names) => this.setOf('model', names));
     return recordOf(heap, {
       term: heap.int(term),
       state: heap.str(state),
       log: sequenceOf(heap, entries),
       commitIndex: heap.int(commitIndex),
       applied: sequenceOf(heap, commands),
+      members: setOf(heap, voters),
     });
   }
 }

@@ -3,7 +3,6 @@ import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Cluster, Event } from './cluster.ts';
 import { isFork, type View } from './nodes.ts';
-import { isStepRule } from './rules.ts';
 import { parseSchedule, type Schedule, scheduleText } from './schedule.ts';
 
 interface Lead {
@@ -41,9 +40,10 @@ export class Leads {
     return parseSchedule(rarest.way);
   }
 
-  learn({ events, initial, broken, isOver }: Cluster): void {
+  learn({ events, initial, warnings, isOver }: Cluster): void {
     const views = new Map(initial);
     const seen = new Set<string>();
+    let hasRace = false;
     const note = (fact: string, length: number, list: Lead[]): void => {
       const lead = this.byFact.get(fact) ?? { way: '', length: Number.POSITIVE_INFINITY, visits: 0 };
       if (!this.byFact.has(fact)) list.push(lead);
@@ -56,10 +56,18 @@ export class Leads {
     };
     for (const [position, event] of events.slice(0, Math.min(this.maxLength, events.length - Number(isOver))).entries()) {
       views.set(event.step.node, event.after);
-      if (event.after === event.before) continue;
+      hasRace ||= event.step.hold !== undefined;
+      const rules = [...warnings].flatMap(([rule, length]) => (length === position + 1 ? [rule] : []));
+      if (mayHaveForgotten(events[position - 1], event))
+        note(
+          `forgot ${factOf(event, [...views.values()])}`,
+          position + 1,
+          getOrCompute(this.hazards, 'forgot', () => []),
+        );
+      // A run that starts with a race cannot be judged at the second level.
+      if (event.observation === undefined || (hasRace && rules.length === 0)) continue;
       const fact = factOf(event, [...views.values()]);
       note(fact, position + 1, this.situations);
-      const rules = [...broken].flatMap(([rule, length]) => (length === position + 1 && isStepRule(rule) ? [rule] : []));
       for (const name of [...rules, ...hazardsOf(event, [...views.values()])])
         note(
           `${name} ${fact}`,
@@ -70,12 +78,29 @@ export class Leads {
   }
 }
 
+/** Whether a follower has crashed after a reply, and before its write. */
+function mayHaveForgotten(previous: Event | undefined, { step, before }: Event): boolean {
+  const hasReplied = previous?.step.node === step.node && previous.step.hold !== undefined && previous.sent.length > 0;
+  return hasReplied && step.type === 'restart' && before.state === 'Follower';
+}
+
 /** Legal situations in which implementations often go wrong. */
 function hazardsOf({ before, after, replicated }: Event, views: readonly View[]): readonly string[] {
   const isElected = after.state === 'Leader' && before.state !== 'Leader';
   const forks = isElected ? views.filter((view) => isFork(after, view)) : [];
   const isOverwritten = after.log.length < replicated && (isElected || after.log.length < before.log.length);
-  return [...forks.map((view) => relation(after, view)), ...(isOverwritten ? [`overwritten ${after.state}`] : [])];
+  const configurations = new Set(views.map(({ members }) => members.join(' '))).size;
+  const hasNewMembers = after.members.join(' ') !== before.members.join(' ');
+  const needSnapshot =
+    after.state === 'Leader'
+      ? views.filter((view) => view.log[after.snapshotIndex - 1]?.term !== after.log[after.snapshotIndex - 1]?.term)
+      : [];
+  return [
+    ...forks.map((view) => relation(after, view)),
+    ...(isOverwritten ? [`overwritten ${after.state}`] : []),
+    ...(configurations > 1 && (isElected || hasNewMembers) ? [`${Math.min(configurations, 3)} configurations`] : []),
+    ...needSnapshot.map((view) => `snapshot for a ${view.log.length > after.snapshotIndex ? 'longer' : 'shorter'} log`),
+  ];
 }
 
 /** Describes a step without names and numbers, so that there are few facts. */
@@ -84,9 +109,16 @@ function factOf({ before, after, replicated }: Event, views: readonly View[]): s
   const lastIsOwn = after.log.at(-1)?.term === after.term;
   const hasUncommitted = after.state === 'Leader' && after.commitIndex < after.log.length;
   const isOverwritten = after.log.length < replicated;
-  return [views.length, isOverwritten, after.state, relation(after, before), lastIsOwn, hasUncommitted, ...new Set(others.sort())].join(
-    ' ',
-  );
+  return [
+    views.length,
+    after.members[0].length,
+    isOverwritten,
+    after.state,
+    relation(after, before),
+    lastIsOwn,
+    hasUncommitted,
+    ...new Set(others.sort()),
+  ].join(' ');
 }
 
 /** How one log relates to another. */

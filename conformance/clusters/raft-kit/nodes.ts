@@ -1,18 +1,57 @@
 /** The kit's contract with a node, in any language. */
+import { inspect } from 'node:util';
 import { TlaError } from '../../checker/index.ts';
 import { type Failure, type Fields, isFields, isList, type Json, type Waiting } from '../../runner/index.ts';
 import { truncate } from '../../support/index.ts';
 
-export type Input =
+/** A request to add or remove one voter. */
+export interface RaftChange {
+  readonly change: 'add' | 'remove';
+  readonly member: string;
+  /** The voters after the change. */
+  readonly members: readonly string[];
+}
+
+/** With `pause: 2`, the step's second pause lasts until a `Resume`. With `overlaps`, the step starts together with the next one. */
+export type Input = { readonly pause?: number; readonly overlaps?: true } & (
   | { readonly type: 'Deliver'; readonly from: string; readonly message: unknown }
-  | { readonly type: 'Tick' }
-  | { readonly type: 'Wait' }
+  | { readonly type: 'Tick' | 'Wait' | 'Resume' | 'Compact' }
   | { readonly type: 'Submit'; readonly command: string }
-  | { readonly type: 'Restart' };
+  | { readonly type: 'Query'; readonly id: string }
+  | { readonly type: 'Transfer'; readonly to: string }
+  | ({ readonly type: 'Reconfigure' } & RaftChange)
+  | { readonly type: 'Restart' }
+);
+
+export const HOOKS = ['acknowledges', 'query', 'transfer', 'compact', 'reconfigure'] as const;
+
+/** With `clock`, a single `Tick` lasts until the node does something. */
+export type Feature = (typeof HOOKS)[number] | 'pause' | 'overlap' | 'clock';
+
+const FEATURES: readonly Feature[] = [...HOOKS, 'pause', 'overlap', 'clock'];
+
+/** Acknowledges a command, or answers a read with the last applied command. Otherwise `value` is empty. */
+export interface Answer {
+  readonly id: string;
+  readonly value: string;
+}
+
+/** What the adapter knows about a node after a step. */
+export interface Status {
+  readonly supports: readonly Feature[];
+  readonly answers: readonly Answer[];
+  /** The number of pauses that the step has reached. */
+  readonly pauses: number;
+  /** The number of pauses that wait for a `Resume`. */
+  readonly paused: number;
+  /** Whether `Wait` would fire a timer. It advances a virtual clock by a few milliseconds, for code that batches its work. */
+  readonly due: boolean;
+}
 
 export interface Output {
-  /** The result of `read`. */
+  /** The result of `read`. It may be empty while the node is paused. */
   readonly variables: Fields;
+  readonly status: Status;
   readonly sent?: readonly { readonly to: string; readonly message?: unknown }[] | undefined;
 }
 
@@ -20,13 +59,11 @@ export interface Output {
 export interface Nodes {
   /** Describes work that was still running when a step ended. */
   readonly pending: string | undefined;
-  /** The last error with which a node rejected a command. */
-  readonly refusal?: string | undefined;
+  /** The last error with which a node refused each type of input. */
+  readonly refusals?: ReadonlyMap<Input['type'], string>;
   /** Replaces the node of this name with a new one. */
   create(name: string, names: readonly string[]): Waiting<Output | Failure>;
   step(name: string, input: Input): Waiting<Output | Failure>;
-  /** Whether `Wait` would fire a timer. It advances a virtual clock by a few milliseconds, for code that batches its work. */
-  isDue(name: string): boolean;
   /** The content of a message, for reports. */
   content(message: unknown): unknown;
   close(): Waiting<void>;
@@ -43,7 +80,10 @@ export interface View {
   readonly state: 'Follower' | 'Candidate' | 'Leader';
   readonly log: readonly Entry[];
   readonly commitIndex: number;
+  readonly snapshotIndex: number;
   readonly applied: readonly string[] | undefined;
+  /** The voters, followed in joint consensus by the old voters. */
+  readonly members: readonly [readonly string[], ...(readonly string[])[]];
 }
 
 /** Whether neither log is a prefix of the other. */
@@ -52,7 +92,12 @@ export function isFork({ log: a }: View, { log: b }: View): boolean {
   return a[last]?.term !== b[last]?.term;
 }
 
-const FIELDS: readonly string[] = ['term', 'role', 'log', 'commitIndex', 'snapshotIndex', 'applied'];
+/** The election restriction: whether the candidate's log is at least as up-to-date as the voter's. */
+export function isUpToDate({ log: candidate }: View, { log: voter }: View): boolean {
+  return ((candidate.at(-1)?.term ?? 0) - (voter.at(-1)?.term ?? 0) || candidate.length - voter.length) >= 0;
+}
+
+const FIELDS: readonly string[] = ['term', 'role', 'log', 'commitIndex', 'snapshotIndex', 'applied', 'members', 'oldMembers'];
 
 /** A pre-candidate has not started a term, so it is still a follower. */
 const ROLES: ReadonlyMap<string, View['state']> = new Map([
@@ -97,9 +142,40 @@ function entryOf(json: Json): Entry {
   return { term: natural('the term of an entry', json.term), value: commandText(json.command) || 'no-op' };
 }
 
+function namesAmong<T extends string>(name: string, json: Json | undefined, known: readonly T[]): readonly T[] {
+  const given = list(name, json ?? null);
+  const found = known.filter((one) => given.includes(one));
+  return found.length === new Set(given).size ? found : wrong(name, `a list of some of ${known.join(', ')}`, json);
+}
+
+/** @throws TlaError */
+export function answerOf(id: string, value: unknown): Answer {
+  const command = value ?? '';
+  if (typeof command === 'string' && /^(c\d+)?$/.test(command)) return { id, value: command };
+  throw new TlaError(
+    'config',
+    `\`query\` must return the last applied command as it was submitted, or null, not ${truncate(inspect(value), 200)}`,
+  );
+}
+
+/** Decodes the field `kit` of a child's variables. @throws TlaError */
+export function statusOf(json: Json): Status {
+  const { supports, answers, pauses, paused, due, ...rest } = isFields(json) ? json : wrong('kit', 'an object', json);
+  for (const name of Object.keys(rest)) wrong('each field of kit', 'one of supports, answers, pauses, paused, due', name);
+  return {
+    supports: namesAmong('kit.supports', supports, FEATURES),
+    answers: list('kit.answers', answers ?? null).map((one) =>
+      isFields(one) ? answerOf(String(one.id), one.value) : wrong('an answer', 'an object with an id', one),
+    ),
+    pauses: natural('kit.pauses', pauses ?? 0),
+    paused: natural('kit.paused', paused ?? 0),
+    due: due === true,
+  };
+}
+
 /** @param compacted gives the entry at a position that a snapshot covers @throws TlaError */
-export function viewOf(variables: Fields, compacted: (position: number) => Entry): View {
-  const { term, role, log, commitIndex, snapshotIndex, applied } = variables;
+export function viewOf({ variables, status }: Output, names: readonly string[], compacted: (position: number) => Entry): View {
+  const { term, role, log, commitIndex, snapshotIndex, applied, members, oldMembers } = variables;
   const unknown = Object.keys(variables).find((name) => !FIELDS.includes(name));
   if (unknown !== undefined) wrong('each field', `one of ${FIELDS.join(', ')}`, unknown);
   const prefix = Array.from({ length: natural('snapshotIndex', snapshotIndex ?? 0) }, (_, position) => compacted(position));
@@ -108,11 +184,15 @@ export function viewOf(variables: Fields, compacted: (position: number) => Entry
   const commands = applied === undefined ? undefined : list('applied', applied).flatMap((command) => commandText(command) || []);
   const foreign = commands?.find((command) => !/^c\d+$/.test(command) && entries.every(({ value }) => value !== command));
   if (foreign !== undefined) wrong('each item of applied', 'a command as it was submitted', foreign);
+  if (members === undefined && status.supports.includes('reconfigure')) wrong('members', 'the list of voters', members);
+  const old = namesAmong('oldMembers', oldMembers, names);
   return {
     term: natural('term', term),
     state: ROLES.get(roleName.toLowerCase()) ?? wrong('role', `one of ${[...ROLES.keys()].join(', ')}`, role),
     log: entries,
     commitIndex: Math.max(prefix.length, natural('commitIndex', commitIndex)),
+    snapshotIndex: prefix.length,
     applied: commands,
+    members: [namesAmong('members', members ?? names, names), ...(old.length === 0 ? [] : [old])],
   };
 }

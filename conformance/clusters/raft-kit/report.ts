@@ -1,10 +1,11 @@
 /** Explains a broken rule. */
 import { inspect } from 'node:util';
 import { alignColumns, counted, oneLine, truncate } from '../../support/index.ts';
+import { isRead } from './clients.ts';
 import type { Cluster, Event } from './cluster.ts';
 import { definitionOf } from './judge.ts';
 import type { Nodes, View } from './nodes.ts';
-import type { RaftRule } from './rules.ts';
+import { isLiveness, type RaftRule } from './rules.ts';
 import { scheduleText, stepText } from './schedule.ts';
 import { type Found, scheduleOf } from './search.ts';
 import { eventsUpTo } from './shrink.ts';
@@ -28,16 +29,22 @@ const SHOWN_STEPS = 80;
 /** The report of a cluster that makes no progress shows this many steps after the faults. */
 const SHOWN_AFTER_FAULTS = 16;
 
+/** The rules that are not written in TLA+. */
+const STATEMENTS: Partial<Record<RaftRule, string>> = {
+  NoExceptions: 'A node never throws, panics or hangs.',
+  ReadsAreLinearizable: 'Reads (section 8): commands and reads take effect in one order, each between its request and its answer.',
+};
+
 export function findingOf(rule: RaftRule, { run, isRepeatable }: Found, explorer: string | undefined): RaftFinding {
-  const { place, comment } = definitionOf(rule === 'Progress' ? 'AllHaveCommitted' : rule === 'NoExceptions' ? 'Observe' : rule);
-  const statement = rule === 'NoExceptions' ? 'A node never throws, panics or hangs.' : comment;
+  const { place, comment } = definitionOf(rule === 'Progress' ? 'AllHaveCommitted' : rule in STATEMENTS ? 'Observe' : rule);
+  const statement = STATEMENTS[rule] ?? comment;
   return { rule, statement, source: place, schedule: scheduleText(scheduleOf(run, rule)), isRepeatable, explorer };
 }
 
 export function findingText({ rule, statement, schedule, isRepeatable, explorer }: RaftFinding, run: Cluster, isChild: boolean): string {
   const { names, nodes } = run.setup;
   const events = eventsUpTo(run, rule);
-  const healing = rule === 'Progress' ? run.events.slice(events.length) : [];
+  const healing = isLiveness(rule) ? run.events.slice(events.length) : [];
   const lines = [...events, ...healing.slice(0, SHOWN_AFTER_FAULTS)].map((event, i) => eventText(event, i + 1, nodes));
   const stuck = [
     `     The faults end${run.down.length === 0 ? '' : `, with ${run.down.join(' and ')} down`}. Messages still in flight are lost, and later ones arrive in order.`,
@@ -48,45 +55,61 @@ export function findingText({ rule, statement, schedule, isRepeatable, explorer 
       : []),
   ];
   return [
-    `${rule} is violated after ${counted(events.length, 'step')}${rule === 'Progress' ? ' with faults' : ''}.`,
+    `${rule} is violated after ${counted(events.length, 'step')}${isLiveness(rule) ? ' with faults' : ''}.`,
     statement,
     '',
     ...(events.length > SHOWN_STEPS ? ['     ...'] : []),
     ...lines.slice(0, events.length).slice(-SHOWN_STEPS),
-    ...(rule === 'Progress' ? stuck : rule === 'NoExceptions' ? ['', failureText(run)] : []),
+    ...(isLiveness(rule) ? stuck : rule === 'NoExceptions' ? ['', failureText(run)] : []),
     '',
     ...alignColumns(
       [
         ['node', 'role', 'term', 'commitIndex', 'log (command@term)'],
         ...names.map((name) => rowOf(name, run.view(name))),
-        ['committed', '', '', '', logText(run.committed)],
+        ['committed', '', '', '', logText({ log: run.committed, snapshotIndex: 0 })],
       ],
       () => false,
     ),
     '',
     ...(isRepeatable
       ? []
-      : ['These steps did not break the rule a second time. The code may use a real clock, threads or unseeded random numbers.']),
+      : ['These steps did not break the rule every time. The code may use a real clock, threads or unseeded random numbers.']),
     isChild ? 'To repeat it in every run, add to the binding:' : 'To repeat it in a test:',
     isChild ? `  "schedules": ["${schedule}"]` : `  await expectLockstep(binding, { schedule: '${schedule}' });`,
     ...(explorer === undefined ? [] : [`See it: ${explorer}`]),
   ].join('\n');
 }
 
-function rowOf(name: string, { state, term, commitIndex, log }: View): readonly string[] {
-  return [name, state.toLowerCase(), String(term), String(commitIndex), logText(log)];
+function rowOf(name: string, view: View): readonly string[] {
+  return [name, view.state.toLowerCase(), String(view.term), String(view.commitIndex), logText(view)];
 }
 
-function eventText({ step, received, sent, before, after }: Event, number: number, nodes: Nodes): string {
+function eventText({ step, received, sent, request, answers, before, after }: Event, number: number, nodes: Nodes): string {
   const [was, is] = [factsOf(before), factsOf(after)];
-  const changes = is.filter((fact, i) => fact !== was[i]);
-  if (step.type === 'timer' && sent.length > 0) changes.push(`sends to ${[...new Set(sent.map(({ node }) => node))].join(' ')}`);
-  const head = `${String(number).padStart(3)}. ${stepText(step).padEnd(17)}${changes.length === 0 ? '' : `${step.node}: ${changes.join(', ')}`}`;
+  const isRequestShown = request === undefined || after.log.at(-1)?.value === request;
+  const changes = [
+    ...(isRequestShown ? [] : [`gets ${request}`]),
+    ...is.filter((fact, i) => fact !== was[i]),
+    ...answers.map(({ id, value }) => (isRead(id) ? `answers ${id} with ${value || 'no command'}` : `acknowledges ${id}`)),
+  ];
+  if ((step.type === 'timer' || step.hold) && sent.length > 0)
+    changes.push(`sends to ${[...new Set(sent.map(({ node }) => node))].join(' ')}`);
+  if (step.hold) changes.push(step.hold === 'overlap' ? 'handles this together with its next step' : 'waits for its storage');
+  const head = `${String(number).padStart(3)}. ${stepText(step).padEnd(16)} ${changes.length === 0 ? '' : `${step.node}: ${changes.join(', ')}`}`;
   return [head.trimEnd(), ...(received === undefined ? [] : [`       ${messageText(nodes.content(received.body))}`])].join('\n');
 }
 
-function factsOf({ state, term, log, commitIndex, applied = [] }: View): readonly string[] {
-  return [state.toLowerCase(), `term ${term}`, `log ${logText(log)}`, `commitIndex ${commitIndex}`, `applied ${listText(applied)}`];
+function factsOf(view: View): readonly string[] {
+  const { state, term, commitIndex, members, applied = [] } = view;
+  const voters = `members ${members.map(listText).join(' and ')}`;
+  return [
+    state.toLowerCase(),
+    `term ${term}`,
+    `log ${logText(view)}`,
+    `commitIndex ${commitIndex}`,
+    `applied ${listText(applied)}`,
+    voters,
+  ];
 }
 
 export function messageText(content: unknown): string {
@@ -94,8 +117,9 @@ export function messageText(content: unknown): string {
   return oneLine(truncate(text, 240));
 }
 
-function logText(log: View['log']): string {
-  return listText(log.map(({ term, value }) => `${truncate(value, 24)}@${term}`));
+function logText({ log, snapshotIndex }: Pick<View, 'log' | 'snapshotIndex'>): string {
+  const entries = listText(log.slice(snapshotIndex).map(({ term, value }) => `${truncate(value, 24)}@${term}`));
+  return snapshotIndex === 0 ? entries : `snapshot to index ${snapshotIndex} + ${entries}`;
 }
 
 function listText(items: readonly string[]): string {

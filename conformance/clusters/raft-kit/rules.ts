@@ -1,9 +1,17 @@
 /** The names of the rules that the kit checks. */
 
-/** Figure 3 of the paper, in RaftObserved.tla. */
-export const SAFETY_RULES = ['ElectionSafety', 'LeaderAppendOnly', 'LogMatching', 'LeaderCompleteness', 'StateMachineSafety'] as const;
+/** Figure 3 of the paper, in RaftObserved.tla, and the rules for clients in RaftService.tla. */
+export const SAFETY_RULES = [
+  'ElectionSafety',
+  'LeaderAppendOnly',
+  'LogMatching',
+  'LeaderCompleteness',
+  'StateMachineSafety',
+  'AppliesInOrder',
+  'AcknowledgedIsKept',
+] as const;
 
-/** The second level, in RaftObserved.tla. */
+/** The second level, in the same modules. */
 export const STEP_RULES = [
   'TermNeverDecreases',
   'CandidateStartsNewTerm',
@@ -19,11 +27,27 @@ export const STEP_RULES = [
   'RestartKeepsLog',
   'RestartEndsLeadership',
   'OnlyCompleteLogsCanWin',
+  'AcknowledgesOnlyCommitted',
+  'SnapshotKeepsApplied',
+  'MembersFollowLog',
+  'OneChangeAtATime',
+  'CommitsBeforeChange',
 ] as const;
 
-export type RaftRule = (typeof SAFETY_RULES)[number] | 'Progress' | 'NoExceptions' | (typeof STEP_RULES)[number];
+/** The rules of the first level that concern a whole run, and not a state or a step. */
+const RUN_RULES = ['Progress', 'HandoverEnds', 'NoExceptions', 'ReadsAreLinearizable'] as const;
 
-export const RULES: readonly RaftRule[] = [...SAFETY_RULES, 'Progress', 'NoExceptions', ...STEP_RULES];
+export type RaftRule = (typeof SAFETY_RULES)[number] | (typeof RUN_RULES)[number] | (typeof STEP_RULES)[number];
+
+export const RULES: readonly RaftRule[] = [...SAFETY_RULES, ...RUN_RULES, ...STEP_RULES];
+
+/** The rules that are invariants or action properties. */
+export const PROPERTIES: readonly RaftRule[] = [...SAFETY_RULES, ...STEP_RULES];
+
+/** Whether the rule is checked after the faults have ended. */
+export function isLiveness(rule: RaftRule): boolean {
+  return rule === 'Progress' || rule === 'HandoverEnds';
+}
 
 export function isStepRule(rule: RaftRule): boolean {
   return STEP_RULES.some((name) => name === rule);

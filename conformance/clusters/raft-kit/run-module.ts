@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { linkInFiles, linkText, onlyWay } from '../../explorer/index.ts';
 import { findSpec, hostedExplorer } from '../../runner/index-node.ts';
 import type { Cluster, Event, Message } from './cluster.ts';
-import { configText } from './judge.ts';
+import { configText, type Observation } from './judge.ts';
 import type { View } from './nodes.ts';
 import { messageText } from './report.ts';
-import type { RaftRule } from './rules.ts';
+import { isLiveness, PROPERTIES, type RaftRule } from './rules.ts';
+import { OF_ONE_NODE, OF_TWO_NODES } from './schedule.ts';
 import { eventsUpTo } from './shrink.ts';
 
 /** A run without progress is shown for this many steps after the faults. */
@@ -18,8 +19,8 @@ const AFTER_FAULTS = 40;
 export function explorerLink(run: Cluster, rule: RaftRule, cwd: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-'));
   const path = join(folder, 'RaftRun.tla');
-  const events = run.events.slice(0, eventsUpTo(run, rule).length + (rule === 'Progress' ? AFTER_FAULTS : 0));
-  const rules = rule === 'Progress' || rule === 'NoExceptions' ? [] : [rule];
+  const events = run.events.slice(0, eventsUpTo(run, rule).length + (isLiveness(rule) ? AFTER_FAULTS : 0));
+  const rules = PROPERTIES.includes(rule) ? [rule] : [];
   writeFileSync(path, moduleText(run, events));
   writeFileSync(join(folder, 'RaftRun.cfg'), configText(run.setup.names, rules, 'INIT RunInit NEXT RunNext'));
   const files = findSpec(cwd, path, {});
@@ -31,9 +32,11 @@ function quoted(text: string): string {
   return JSON.stringify(text.replace(/[^ -~]/g, (character) => `<${character.charCodeAt(0).toString(16)}>`));
 }
 
-function viewText({ term, state, log, commitIndex, applied = [] }: View): string {
+const setText = (items: readonly string[]): string => `{${items.join(', ')}}`;
+
+function viewText({ term, state, log, commitIndex, members, applied = [] }: View): string {
   const entries = log.map((entry) => `[term |-> ${entry.term}, value |-> ${quoted(entry.value)}]`).join(', ');
-  return `[term |-> ${term}, state |-> "${state}", log |-> <<${entries}>>, commitIndex |-> ${commitIndex}, applied |-> <<${applied.map(quoted).join(', ')}>>]`;
+  return `[term |-> ${term}, state |-> "${state}", log |-> <<${entries}>>, commitIndex |-> ${commitIndex}, applied |-> <<${applied.map(quoted).join(', ')}>>, members |-> ${setText(members.map(setText))}]`;
 }
 
 function moduleText({ initial, setup: { names, nodes } }: Cluster, events: readonly Event[]): string {
@@ -46,32 +49,51 @@ function moduleText({ initial, setup: { names, nodes } }: Cluster, events: reado
   // Only the messages that arrive later are drawn.
   const inFlight = (position: number): readonly Message[] =>
     events.slice(position + 1).flatMap(({ received }) => (received !== undefined && received.cause <= position ? [received] : []));
-  const line = (type: string, node: string, from: string, view: View, position: number): string =>
-    `    [type |-> "${type}", node |-> ${node}, from |-> ${from}, seen |-> ${viewText(view)},\n     msgs |-> {${inFlight(position).map(messageOf).join(', ')}}]`;
+  const latest = new Map<string, View>();
+  let submitted: readonly string[] = [];
+  const line = (
+    type: string,
+    node: string,
+    other: string,
+    seen: Partial<Observation> & { readonly view: View },
+    position: number,
+  ): string => {
+    latest.set(node, seen.view);
+    submitted = seen.commands ?? submitted;
+    return `    [type |-> "${type}", node |-> ${node}, other |-> ${other}, seen |-> ${viewText(seen.view)},
+     commands |-> ${setText(submitted.map(quoted))}, confirmed |-> ${setText(seen.confirmed?.map(quoted) ?? [])},
+     msgs |-> ${setText(inFlight(position).map(messageOf))}]`;
+  };
   const lines = [
-    ...[...initial].map(([name, view]) => line('start', name, name, view, -1)),
-    ...events.map(({ step: { type, node }, received, after }, position) => line(type, node, received?.from ?? node, after, position)),
+    ...[...initial].map(([name, view]) => line('start', name, name, { view }, -1)),
+    ...events.map(({ step, received, observation, after }, position) => {
+      const other = 'other' in step ? step.other : (received?.from ?? step.node);
+      return line(step.type, step.node, other, observation ?? { view: latest.get(step.node) ?? after }, position);
+    }),
   ];
+  const own = ['start', ...OF_ONE_NODE];
+  const paired = ['deliver', ...OF_TWO_NODES];
+  const actionOf = (type: string): string => (type === 'deliver' ? 'Receive' : type.charAt(0).toUpperCase() + type.slice(1));
   return `---- MODULE RaftRun ----
-EXTENDS RaftObserved
+EXTENDS RaftService
 CONSTANTS ${names.join(', ')}
 VARIABLES step, msgs
 
 Run == <<
 ${lines.join(',\n')} >>
 
-Is(type, i) == step <= Len(Run) /\\ Run[step].type = type /\\ Run[step].node = i
-Shows(i, event) == Observe(i, event, Run[step].seen) /\\ msgs' = Run[step].msgs /\\ step' = step + 1
+Takes(type, i, other) ==
+    /\\ step <= Len(Run) /\\ Run[step].type = type /\\ Run[step].node = i /\\ Run[step].other = other
+    /\\ ObserveService(i, IF type \\in {"start", "restart"} THEN type ELSE "step", Run[step].seen, Run[step].commands, Run[step].confirmed)
+    /\\ msgs' = Run[step].msgs
 
-Start(i) == Is("start", i) /\\ Shows(i, "start")
-Timer(i) == Is("timer", i) /\\ Shows(i, "step")
-Wait(i) == Is("wait", i) /\\ Shows(i, "step")
-Submit(i) == Is("submit", i) /\\ Shows(i, "step")
-Restart(i) == Is("restart", i) /\\ Shows(i, "restart")
-Receive(i, from) == Is("deliver", i) /\\ Run[step].from = from /\\ Shows(i, "step")
+${own.map((type) => `${actionOf(type)}(i) == Takes("${type}", i, i) /\\ step' = step + 1`).join('\n')}
+${paired.map((type) => `${actionOf(type)}(i, j) == Takes("${type}", i, j) /\\ step' = step + 1`).join('\n')}
 
-RunInit == Init /\\ step = 1 /\\ msgs = {}
-RunNext == \\E i \\in Server : Start(i) \\/ Timer(i) \\/ Wait(i) \\/ Submit(i) \\/ Restart(i) \\/ \\E from \\in Server : Receive(i, from)
+RunInit == ServiceInit /\\ step = 1 /\\ msgs = {}
+RunNext == \\E i \\in Server :
+    \\/ ${own.map((type) => `${actionOf(type)}(i)`).join(' \\/ ')}
+    \\/ \\E j \\in Server : ${paired.map((type) => `${actionOf(type)}(i, j)`).join(' \\/ ')}
 ====
 `;
 }

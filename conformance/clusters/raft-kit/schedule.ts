@@ -1,10 +1,19 @@
 /** A schedule is the list of steps that repeats a run. Users keep its text in their tests. */
 import { usageError } from '../../checker/index.ts';
 
-export type Step =
-  | { readonly type: 'timer' | 'wait' | 'submit' | 'restart'; readonly node: string }
+export const OF_ONE_NODE = ['timer', 'wait', 'submit', 'restart', 'resume', 'query', 'compact'] as const;
+export const OF_TWO_NODES = ['transfer', 'add', 'remove'] as const;
+
+export type Step = {
+  readonly node: string;
+  /** Leaves the step unfinished. 2 stops it at its second pause, and `overlap` starts it together with the node's next step. */
+  readonly hold?: number | 'overlap' | undefined;
+} & (
+  | { readonly type: (typeof OF_ONE_NODE)[number] }
+  | { readonly type: (typeof OF_TWO_NODES)[number]; readonly other: string }
   /** `number` counts the messages from one node to another, from 1. A message that no step delivers is lost. */
-  | { readonly type: 'deliver'; readonly from: string; readonly node: string; readonly number: number };
+  | { readonly type: 'deliver'; readonly from: string; readonly number: number }
+);
 
 export interface Schedule {
   readonly size: number;
@@ -21,7 +30,9 @@ export function namesOf(size: number): readonly string[] {
 }
 
 export function stepText(step: Step): string {
-  return step.type === 'deliver' ? `deliver ${step.from}>${step.node} ${step.number}` : `${step.type} ${step.node}`;
+  const { type, node, hold } = step;
+  const nodes = type === 'deliver' ? `${step.from}>${node} ${step.number}` : 'other' in step ? `${node} ${step.other}` : node;
+  return `${type} ${nodes}${hold === undefined ? '' : hold === 'overlap' ? ' overlap' : ` pause ${hold}`}`;
 }
 
 export function scheduleText({ size, steps, down }: Schedule): string {
@@ -43,11 +54,15 @@ export function parseSchedule(text: string): Schedule {
 }
 
 function parseStep(text: string, names: readonly string[]): Step {
-  const [, from = '', to = '', number] = /^deliver (\w+) ?> ?(\w+) ([1-9]\d*)$/.exec(text) ?? [];
-  if (names.includes(from) && names.includes(to)) return { type: 'deliver', from, node: to, number: Number(number) };
-  const [, type, node = ''] = /^(\w+) (\w+)$/.exec(text) ?? [];
-  if ((type === 'timer' || type === 'wait' || type === 'submit' || type === 'restart') && names.includes(node)) return { type, node };
+  const [, plain = text, pause] = /^(?!restart)(.+) pause ([1-9]\d*)$/.exec(text) ?? /^(deliver .+) overlap$/.exec(text) ?? [];
+  const hold = plain === text ? undefined : pause === undefined ? 'overlap' : Number(pause);
+  const [, from = '', to = '', number] = /^deliver (\w+) ?> ?(\w+) ([1-9]\d*)$/.exec(plain) ?? [];
+  if (names.includes(from) && names.includes(to)) return { type: 'deliver', from, node: to, number: Number(number), hold };
+  const [, word, node = '', other = ''] = /^(\w+) (\w+)(?: (\w+))?$/.exec(plain) ?? [];
+  const [ofOne, ofTwo] = [OF_ONE_NODE.find((type) => type === word), OF_TWO_NODES.find((type) => type === word)];
+  if (ofOne && names.includes(node) && other === '') return { type: ofOne, node, hold };
+  if (ofTwo && names.includes(node) && names.includes(other)) return { type: ofTwo, node, other, hold };
   throw usageError(
-    `${JSON.stringify(text)} is not a step of ${names.join(', ')}. Steps look like "timer n1", "wait n1", "submit n1", "restart n1" or "deliver n1>n2 1", and the last may be "heal"`,
+    `${JSON.stringify(text)} is not a step of ${names.join(', ')}. Steps look like "timer n1", "submit n1 pause 1", "transfer n1 n2" or "deliver n1>n2 1", and the last may be "heal"`,
   );
 }

@@ -7,13 +7,14 @@ import type { Waiting } from '../../runner/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { Adversary } from './adversary.ts';
 import type { Kit } from './binding.ts';
+import { isRead } from './clients.ts';
 import { Cluster, type Event } from './cluster.ts';
-import { heal } from './heal.ts';
+import { hasHandedOver, heal } from './heal.ts';
 import { Judge } from './judge.ts';
 import { Leads } from './leads.ts';
-import type { Nodes } from './nodes.ts';
-import { isStepRule, type RaftRule } from './rules.ts';
-import { namesOf, type Schedule } from './schedule.ts';
+import type { Feature, Nodes } from './nodes.ts';
+import { isLiveness, isStepRule, type RaftRule } from './rules.ts';
+import { namesOf, type Schedule, type Step } from './schedule.ts';
 import { eventsUpTo, shrink } from './shrink.ts';
 
 export interface Budget {
@@ -33,6 +34,10 @@ export interface Found {
 const RUNS_AFTER_FINDING = 300;
 /** One run in this many ends with the check of progress. */
 const HEAL_EVERY = 5;
+/** One run in this many is repeated, to notice code that is not deterministic. */
+const REPEAT_EVERY = 40;
+/** A shrunk schedule counts as repeatable if it breaks its rule this many times in a row. A run without progress is long, so once is enough. */
+const CONFIRMATIONS = 3;
 const SHRINK_STEPS = 40_000;
 const OBSERVATIONS_PER_JUDGE = 200_000;
 
@@ -40,12 +45,18 @@ export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
   return {
     size: run.setup.names.length,
     steps: eventsUpTo(run, rule).map(({ step }) => step),
-    down: rule === 'Progress' ? run.down : undefined,
+    down: isLiveness(rule) ? run.down : undefined,
   };
 }
 
-/** The most nodes that a cluster can do without. */
-function minority({ setup: { names } }: Cluster, random: Random): readonly string[] {
+/** A pause that the code no longer reaches counts as a step that was not taken. */
+function sizeOf(steps: readonly Step[]): number {
+  return steps.length + steps.filter(({ hold }) => hold !== undefined).length;
+}
+
+/** The most nodes that a cluster can do without. After a change of members, it may need any node. */
+function minority({ setup: { names }, events }: Cluster, random: Random): readonly string[] {
+  if (events.some(({ step }) => step.type === 'remove')) return [];
   const first = random.below(names.length);
   return [...names, ...names].slice(first, first + Math.floor((names.length - 1) / 2));
 }
@@ -54,6 +65,7 @@ export class Search {
   readonly found: Map<RaftRule, Found> = new Map();
   /** How often each kind of step and each milestone occurred. */
   readonly counts: Map<string, number> = new Map();
+  readonly features: Set<Feature> = new Set();
   runs = 0;
   steps = 0;
   changes = 0;
@@ -83,7 +95,7 @@ export class Search {
     for (const schedule of kit.schedules) {
       // A saved schedule runs to its end, because it may break another rule before the one that it was saved for.
       const run = yield* this.replay(schedule, true, 'NoExceptions');
-      if (!run.isOver) this.skipped += schedule.steps.length - (run.healedAt ?? run.events.length);
+      if (!run.isOver) this.skipped += sizeOf(schedule.steps) - sizeOf(run.events.slice(0, run.healedAt).map(({ step }) => step));
       yield* this.record(run);
     }
     const leads = new Leads(2 * budget.depth);
@@ -94,13 +106,18 @@ export class Search {
       const run = yield* this.replay(lead ?? { size, steps: [] }, n === 0);
       yield* new Adversary(run, random).play(Math.ceil(lead === undefined ? budget.depth : budget.depth / 2));
       leads.learn(run);
-      if (n % HEAL_EVERY === 0 && !this.found.has('Progress') && !this.counts.has('accepted Progress'))
-        yield* heal(run, n % 2 === 0 ? [] : minority(run, random));
-      if (n === 0) this.isDeterministic = yield* this.repeats(run);
+      const isSuspect = this.isOpen('HandoverEnds') && hasHandedOver(run, run.leaders()[0]);
+      if ((isSuspect || n % HEAL_EVERY === 0) && this.isOpen('Progress')) yield* heal(run, n % 2 === 0 ? [] : minority(run, random));
+      if (n % REPEAT_EVERY === 0 && run.failure === undefined) this.isDeterministic &&= yield* this.repeats(run);
       yield* this.record(run);
       // A cluster that has never taken a command cannot show more.
       if (this.found.has('Progress') && !this.showsCommands) return;
     }
+  }
+
+  /** Whether no run has broken a rule yet. A run without progress is too long to try again and again. */
+  private isOpen(rule: RaftRule): boolean {
+    return !this.found.has(rule) && !this.counts.has(`accepted ${rule}`);
   }
 
   private isReported(rule: RaftRule): boolean {
@@ -109,12 +126,12 @@ export class Search {
 
   /** @param goal the rule at which the run ends. By default, it ends at any reported rule of the first level */
   private *replay({ size, steps, down }: Schedule, isAudited: boolean, goal?: RaftRule): Waiting<Cluster> {
-    const { nodes, onStep, judges } = this;
+    const { nodes, onStep, judges, features } = this;
     const names = namesOf(size);
     if ((judges.get(size)?.observed ?? 0) > OBSERVATIONS_PER_JUDGE) judges.delete(size);
     const judge = getOrCompute(judges, size, () => new Judge(names, this.budget.audit));
     const endsAt = (rule: RaftRule): boolean => (goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal);
-    const run = new Cluster({ names, nodes, judge, faults: this.kit.faults, isAudited, endsAt, onStep });
+    const run = new Cluster({ names, nodes, judge, features, faults: this.kit.faults, isAudited, endsAt, onStep });
     yield* run.start();
     for (const step of steps) yield* run.take(step);
     if (down !== undefined) yield* heal(run, down);
@@ -123,7 +140,8 @@ export class Search {
 
   private *repeats({ events, setup }: Cluster): Waiting<boolean> {
     const again = yield* this.replay({ size: setup.names.length, steps: events.map(({ step }) => step) }, false);
-    const text = (all: readonly Event[]): string => JSON.stringify(all.map(({ after, sent }) => [after, sent.length]));
+    const text = (all: readonly Event[]): string =>
+      JSON.stringify(all.map(({ after, sent, answers }) => [after, sent.map(({ node }) => node).sort(), answers]));
     return text(again.events) === text(events);
   }
 
@@ -131,6 +149,7 @@ export class Search {
     this.tally(run);
     for (const rule of run.broken.keys()) {
       if (this.kit.accept.includes(rule)) this.count(`accepted ${rule}`);
+      else if (!this.isReported(rule)) this.count(`unreported ${rule}`);
       if (!this.isReported(rule) || this.found.has(rule)) continue;
       // An interruption while shrinking must not lose the finding.
       this.found.set(rule, { run, isRepeatable: true });
@@ -144,16 +163,25 @@ export class Search {
   private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
     const empty = { size: failed.setup.names.length, steps: [] };
     const run = yield* shrink(failed, rule, () => this.replay(empty, false, rule), SHRINK_STEPS);
-    const again = yield* this.replay(scheduleOf(run, rule), rule !== 'Progress', rule);
-    return again.broken.has(rule) ? { run: again, isRepeatable: true } : { run, isRepeatable: false };
+    let again = run;
+    for (let n = 0; n < (isLiveness(rule) ? 1 : CONFIRMATIONS); n++) {
+      again = yield* this.replay(scheduleOf(run, rule), n === 0 && !isLiveness(rule), rule);
+      if (!again.broken.has(rule)) return { run, isRepeatable: false };
+    }
+    return { run: again, isRepeatable: true };
   }
 
-  private tally({ events, committed, commands, healedAt, broken, isOver }: Cluster): void {
+  private tally({ events, committed, clients: { commands }, hasRace, hasUncheckedReads, healedAt, broken, isOver }: Cluster): void {
     this.runs += 1;
     this.steps += events.length;
     this.depth = Math.max(this.depth, events.length);
     this.count('schedules');
-    for (const { step, before, after } of events) {
+    if (hasRace) this.count('schedules with races');
+    if (hasUncheckedReads) this.count('schedules with unchecked reads');
+    for (const { step, before, after, answers } of events) {
+      for (const { id } of answers) this.count(isRead(id) ? 'reads answered' : 'commands acknowledged');
+      if (after.snapshotIndex > before.snapshotIndex) this.count('snapshots');
+      if (after.state === 'Leader' && after.members[0].length !== before.members[0].length) this.count('changes of members');
       this.count(step.type);
       if (after !== before) this.changes += 1;
       if (after.state === 'Leader' && before.state !== 'Leader') this.count('elections won');

@@ -58,6 +58,8 @@ export class Tracker {
   private readonly current: AsyncLocalStorage<Work> = new AsyncLocalStorage();
   private readonly hook: AsyncHook = createHook({
     init: (id, type, _trigger, object) => {
+      // A virtual timer is no task for the event loop, because only its clock can fire it.
+      if (type === 'VirtualTimer') return;
       const work = this.noticed() ?? (this.isWaking && OPERATION.test(type) ? this.running : undefined);
       if (work !== undefined && !MICROTASK.test(type) && !PASSIVE.test(type) && !(object instanceof AsyncResource))
         work.open.set(id, { type, object });

@@ -59,14 +59,26 @@ export function claim(report: ConformReport, colors: Colors): string {
   return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...limitClaims(report), audited, bounds].join(' ');
 }
 
+const KIT_COUNTS: Readonly<Record<string, string>> = {
+  'commands acknowledged': 'acknowledged command',
+  'reads answered': 'answered read',
+  transfer: 'handover request',
+  snapshots: 'snapshot',
+  'changes of members': 'membership change',
+};
+
 function kitText({ name, bounds, result: { actions, transitions } }: ModelReport, { level, limits }: KitReport): string {
   const count = (action: string, noun: string): string => counted(actions.get(action) ?? 0, noun);
-  const accepted = [...actions.keys()].filter((action) => action.startsWith('accepted '));
-  const exceptions = accepted.map((action) => `${action} in ${count(action, 'schedule')}`).join(', ');
+  const broken = (prefix: string): string =>
+    [...actions.keys()].flatMap((action) => (action.startsWith(prefix) ? [`${action} in ${count(action, 'schedule')}`] : [])).join(', ');
+  const [exceptions, unreported] = [broken('accepted '), broken('unreported ').replaceAll('unreported ', '')];
+  const also = Object.entries(KIT_COUNTS).flatMap(([action, noun]) => (actions.has(action) ? [count(action, noun)] : []));
   return [
     `Tested, not proved, for ${name}: no violation of Figure 3${level === 'steps' ? ' or of the rules for steps' : ''}`,
     `in ${count('schedules', 'schedule')} with ${counted(transitions, 'step')}, ${count('elections won', 'elected leader')}`,
     `and ${count('commands committed', 'committed command')}${exceptions && `, except: ${exceptions}`}.`,
+    ...(also.length === 0 ? [] : [`The schedules had ${also.join(', ')}.`]),
+    ...(unreported === '' ? [] : [`The code broke rules for steps, which \`level: 'steps'\` reports: ${unreported}.`]),
     `Progress after the faults was seen in ${count('recoveries', 'schedule')}.`,
     ...(limits.length === 0 ? [] : [`Limits: ${limits.join('; ')}.`]),
     bounds,

@@ -26,7 +26,7 @@ export async function runKit(
     ...emptyReport(name, INTERRUPTED),
     binding: binding.protocol,
     spec: binding.spec,
-    bounds: boundsOf(kit),
+    bounds: boundsOf(kit, new Set()),
     kit: { level: kit.level, seed: task.seed, findings: [], limits: [] },
   };
   const progress = (): LockstepProgress => ({
@@ -67,6 +67,7 @@ export async function runKit(
   const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
   return {
     ...base,
+    bounds: boundsOf(kit, search.features),
     kit: { ...base.kit, findings, limits },
     details: [...texts, ...advice, ...notes].join('\n\n'),
     result: {
@@ -82,20 +83,40 @@ export async function runKit(
 
 /** The message for a process that is killed before it can write its report. */
 function cutShort({ found }: RaftSearch): string {
-  return found.size === 0 ? INTERRUPTED : `${INTERRUPTED} after the code had violated ${[...found.keys()].join(', ')}`;
+  const violations = [...found].map(([rule, one]) => `${rule} with the schedule "${findingOf(rule, one, undefined).schedule}"`);
+  return found.size === 0 ? INTERRUPTED : `${INTERRUPTED} after the code had violated ${violations.join(', and ')}`;
 }
 
-/** The reason why a run without a finding shows nothing. */
-function gapOf({ counts, steps, showsCommands, found }: RaftSearch, { refusal }: RaftNodes, { walks }: Walking): string | undefined {
+/** A hook, its input, and the count that shows that it has worked. */
+const EFFECTS = [
+  ['acknowledges', 'Submit', 'commands acknowledged'],
+  ['query', 'Query', 'reads answered'],
+  ['compact', 'Compact', 'snapshots'],
+  ['reconfigure', 'Reconfigure', 'changes of members'],
+] as const;
+
+/** The reason why a run without a finding shows nothing, or less than the binding asks for. */
+function gapOf(
+  { counts, steps, showsCommands, found, features }: RaftSearch,
+  { refusals }: RaftNodes,
+  { walks }: Walking,
+): string | undefined {
+  const cause = (type: (typeof EFFECTS)[number][1]): string =>
+    refusals?.has(type) ? ` (the last one was rejected: ${oneLine(refusals.get(type) ?? '')})` : '';
   if (steps === 0) return 'no step was taken';
-  if ((walks === 0 && found.size === 0) || counts.has('commands committed')) return undefined;
+  if (walks === 0 && found.size === 0) return undefined;
+  if (counts.has('commands committed')) {
+    const [hook, type, effect] = EFFECTS.find(([name, , count]) => features.has(name) && !counts.has(count)) ?? [];
+    return type && `the binding has \`${hook}\`, but its requests led to no ${effect}${cause(type)}`;
+  }
   if (showsCommands || !counts.has('submit')) return 'no command was ever committed';
-  const cause = refusal === undefined ? '' : ` (the last one was rejected: ${oneLine(refusal)})`;
-  return `no log showed a submitted command${cause}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
+  return `no log showed a submitted command${cause('Submit')}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
 }
 
-function limitsOf({ skipped, isDeterministic }: RaftSearch, { pending }: RaftNodes): readonly string[] {
+function limitsOf({ skipped, isDeterministic, counts }: RaftSearch, { pending }: RaftNodes): readonly string[] {
+  const unchecked = counts.get('schedules with unchecked reads');
   return [
+    ...(unchecked === undefined ? [] : [`in ${counted(unchecked, 'schedule')}, too many commands overlapped to check all reads`]),
     ...(skipped === 0
       ? []
       : [`${counted(skipped, 'step')} of the given schedules could not be taken, because the code or the options have changed`]),
@@ -104,8 +125,12 @@ function limitsOf({ skipped, isDeterministic }: RaftSearch, { pending }: RaftNod
   ];
 }
 
-function boundsOf({ sizes, faults: { isOrdered, duplicates, restarts } }: Kit): string {
+function boundsOf({ sizes, faults: { isOrdered, duplicates, restarts, overlaps } }: Kit, features: RaftSearch['features']): string {
   const faults = ['lost', 'delayed', ...(isOrdered ? [] : ['reordered']), ...(duplicates ? ['duplicated'] : [])];
   const nodes = [...new Set(sizes)].sort().join(', ');
-  return `Bounds: ${nodes} nodes; ${faults.join(', ')} messages; ${restarts ? 'restarts between steps' : 'no restarts'}.`;
+  const parts = [
+    restarts ? `restarts between steps${features.has('pause') ? ' and in pauses' : ''}` : 'no restarts',
+    ...(overlaps && features.has('overlap') ? ['overlapping handlers'] : []),
+  ];
+  return `Bounds: ${nodes} nodes; ${faults.join(', ')} messages; ${parts.join('; ')}.`;
 }

@@ -21,7 +21,7 @@ it('a passing schedule counts as tested, not proved', async () => {
 
 it('a rule for steps fails the check only at the second level, and only if it is not accepted', async () => {
   const schedule = `${ELECTION}; submit n1; restart n1`;
-  expect((await run(schedule, {}, FORGETS_LOG)).claim).not.toContain('RestartKeepsLog');
+  expect((await run(schedule, {}, FORGETS_LOG)).claim).toContain('reports: RestartKeepsLog in 1 schedule');
   await expect(run(schedule, { level: 'steps' }, FORGETS_LOG)).rejects.toThrow(`{ schedule: '${schedule}' }`);
   const { claim } = await run(schedule, { level: 'steps', accept: ['RestartKeepsLog'] }, FORGETS_LOG);
   expect(claim).toContain('except: accepted RestartKeepsLog in 1 schedule');

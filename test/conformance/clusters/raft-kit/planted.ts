@@ -39,8 +39,8 @@ export const BUGS = {
 
 const source = readFileSync(new URL('../../../../conformance/workflows/init/templates/raft/src/raft.ts', import.meta.url), 'utf8');
 
-export function edited(edits: Edits): typeof Raft {
-  let text = source.replace(/^export /gm, '');
+export function edited<T = typeof Raft>(edits: Edits, original = source): T {
+  let text = original.replace(/^export /gm, '');
   for (const [old, now] of Object.entries(edits)) {
     if (text.split(old).length !== 2) throw new Error(`The Raft must contain this text once: ${old}`);
     text = text.replace(old, now);

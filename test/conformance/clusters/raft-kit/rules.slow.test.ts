@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { withSchedule } from '../../../../conformance/clusters/index.ts';
 import { type RaftRule, RULES } from '../../../../conformance/clusters/raft-kit/rules.ts';
+import { FULL_BUGS } from './full-planted.ts';
 import { BUGS, bindingOf, type Edits, edited, type Options, reportOf, stateOf } from './planted.ts';
 
-const BREAKS: Record<RaftRule, Edits> = {
+const BREAKS = {
   ElectionSafety: { ' && (votedFor ?? from) === from': '' },
   LeaderAppendOnly: { 'this.disk.log.push(': 'this.disk.log.splice(-1, 1, ' },
   LogMatching: BUGS['ignores the term of the previous entry'],
@@ -25,17 +26,24 @@ const BREAKS: Record<RaftRule, Edits> = {
   RestartKeepsLog: BUGS['loses its last entry in a restart'],
   RestartEndsLeadership: { 'log: [] };': "log: [] }; if (disk?.votedFor === id) this.role = 'leader';" },
   OnlyCompleteLogsCanWin: BUGS['loses its last entry in a restart'],
-};
+} satisfies Partial<Record<RaftRule, Edits>>;
 
-it.each(RULES)('a bug that breaks %s gets a schedule that fails with the bug and passes without it', async (rule) => {
-  const options = { level: 'steps', accept: RULES.filter((other) => other !== rule), nodes: [3], runs: 25 } as const;
-  const { findings } = await reportOf(bindingOf(BREAKS[rule], options));
-  expect(findings).toMatchObject([{ rule, isRepeatable: true, statement: expect.stringMatching(/^[A-Z].+\.$/) }]);
-  const schedule = findings[0]?.schedule ?? '';
-  expect(schedule.split(';').length).toBeLessThan(25);
-  expect((await reportOf(withSchedule(bindingOf(BREAKS[rule], options), schedule))).rules).toEqual([rule]);
-  expect((await reportOf(withSchedule(bindingOf({}, { level: 'steps' }), schedule))).rules).toEqual([]);
+it('every rule has a planted bug, here or in the tests of the hooks', () => {
+  expect(new Set([...Object.keys(BREAKS), ...FULL_BUGS.map(([, rule]) => rule)])).toEqual(new Set(RULES));
 });
+
+it.each(Object.entries(BREAKS))(
+  'a bug that breaks %s gets a schedule that fails with the bug and passes without it',
+  async (rule, edits) => {
+    const options = { level: 'steps', accept: RULES.filter((other) => other !== rule), nodes: [3], runs: 25 } as const;
+    const { findings } = await reportOf(bindingOf(edits, options));
+    expect(findings).toMatchObject([{ rule, isRepeatable: true, statement: expect.stringMatching(/^[A-Z].+\.$/) }]);
+    const schedule = findings[0]?.schedule ?? '';
+    expect(schedule.split(';').length).toBeLessThan(25);
+    expect((await reportOf(withSchedule(bindingOf(edits, options), schedule))).rules).toEqual([rule]);
+    expect((await reportOf(withSchedule(bindingOf({}, { level: 'steps' }), schedule))).rules).toEqual([]);
+  },
+);
 
 it('the first level finds the lost entry of Figure 8', async () => {
   const { rules } = await reportOf(bindingOf(BREAKS.CommitsOwnTerm, { nodes: [3], runs: 150 }));
