@@ -110,7 +110,7 @@ function etcdWalks({ seed, walks }: Settings): readonly Check[] {
 
 /** These libraries have no known bug, so a report is probably a false alarm of the Raft kit. */
 function otherRafts({ seed, walks }: Settings): readonly Check[] {
-  return ['etcd/binding', 'etcd/features', 'raft-rs/binding', 'raft-rs/features'].map((name) => {
+  return ['etcd/binding', 'etcd/features', 'etcd/hooks', 'raft-rs/binding', 'raft-rs/features'].map((name) => {
     const binding = `conformance/bindings/other-rafts/${name}.json`;
     const args = ['conform', binding, '--mode', 'simulate', '--walks', String(walks), '--seed', String(seed)];
     return { part: 'conform', name: `raft/kit/${name}`, seed, args, judge: byExitCode };

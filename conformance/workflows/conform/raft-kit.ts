@@ -1,5 +1,14 @@
 /** Runs a binding of the Raft kit as a job of `lockstep conform`. */
-import { explorerLink, findingOf, findingText, isStepRule, type Kit, type RaftNodes, RaftSearch } from '../../clusters/index.ts';
+import {
+  explorerLink,
+  findingOf,
+  findingText,
+  isLiveness,
+  isStepRule,
+  type Kit,
+  type RaftNodes,
+  RaftSearch,
+} from '../../clusters/index.ts';
 import { finished, type LockstepProgress, stoppedResult } from '../../runner/index.ts';
 import type { Selected } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED, oneLine, stopwatch } from '../../support/index.ts';
@@ -49,7 +58,7 @@ export async function runKit(
     .finally(() => finished(nodes.close()));
   const gap = stopped ?? gapOf(search, nodes, task);
   // A cluster that shows no command cannot show progress, and the likely cause is the binding.
-  const shown = [...search.found].filter(([rule]) => rule !== 'Progress' || search.showsCommands || !search.counts.has('submit'));
+  const shown = [...search.found].filter(([rule]) => !isLiveness(rule) || search.showsCommands || !search.counts.has('submit'));
   const reports = shown.map(([rule, found]) => ({ ...found, finding: findingOf(rule, found, explorerLink(found.run, rule, cwd)) }));
   const findings = reports.map(({ finding }) => finding);
   const texts = reports.map(({ finding, run }) => {

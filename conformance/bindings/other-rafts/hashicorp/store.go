@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"io"
 	"maps"
 	"slices"
@@ -81,12 +80,3 @@ func (s *snapshot) Close() error {
 	}
 	return nil
 }
-
-// machine is the state machine, and a copy of it is its snapshot.
-type machine struct{ applied []string }
-
-func (m *machine) Apply(e *raft.Log) any               { m.applied = append(m.applied, string(e.Data)); return nil }
-func (m *machine) Snapshot() (raft.FSMSnapshot, error) { return &machine{slices.Clone(m.applied)}, nil }
-func (m *machine) Persist(to raft.SnapshotSink) error  { return json.NewEncoder(to).Encode(m.applied) }
-func (m *machine) Restore(from io.ReadCloser) error    { return json.NewDecoder(from).Decode(&m.applied) }
-func (m *machine) Release()                            {}

@@ -92,7 +92,7 @@ const throwing = (error: Error) => () => {
 
 it.each<[string, FullOptions]>([
   ['led to no reads answered (the last one was rejected: busy)', { query: throwing(new Error('busy')) }],
-  ['no log showed a submitted command (the last one was rejected: busy)', { submit: throwing(new Error('busy')) }],
+  ['no log showed a submitted command (the last one was rejected: busy)', { submit: throwing(new Error('busy')), nodes: [2] }],
   ['led to no snapshots', { compact() {} }],
   ['The step fails: a typo', { compact: throwing(new TypeError('a typo')) }],
   ['`query` must return the last applied command', { query: () => 'OK' }],
