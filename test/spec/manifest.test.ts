@@ -22,6 +22,7 @@ function moduleOf(model: { readonly module: string }): string {
 
 /** The modules whose properties a module inherits, together with their bug models. */
 const PARENTS: Readonly<Record<string, readonly string[]>> = {
+  MCRaftService: ['MCRaftObserved'],
   MCMultiPaxosExtended: ['MCMultiPaxos'],
   MCRaftEtcd: ['MCRaft'],
   // `moduleOf` shortens MCServerSnapshots to this name.

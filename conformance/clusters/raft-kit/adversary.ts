@@ -9,7 +9,7 @@ import { Dice, FaultInjector } from './faults.ts';
 import { HOOKS, isFork, isUpToDate } from './nodes.ts';
 import type { Step } from './schedule.ts';
 
-/** Each run draws one of the weights of each move, as in swarm testing. A move with the name of a hook needs that hook. */
+/** Each run draws one of the weights of each move, as in swarm testing. A move with the name of a hook needs that hook, and `pause` needs storage that pauses. */
 const MOVES = {
   elect: [3, 6],
   duel: [0, 0, 1, 4],
@@ -22,6 +22,7 @@ const MOVES = {
   shuffle: [0, 0, 2],
   isolate: [0, 0, 0, 1],
   depose: [0, 1, 3],
+  pause: [0, 0, 1, 3],
   query: [0, 1, 3],
   transfer: [0, 0, 1, 4],
   compact: [0, 1, 4],
@@ -48,7 +49,7 @@ export class Adversary extends Dice {
     super(random);
     this.cluster = cluster;
     this.names = cluster.setup.names;
-    const missing: readonly string[] = HOOKS.filter((hook) => !cluster.supports(hook));
+    const missing: readonly string[] = [...HOOKS, 'pause' as const].filter((hook) => !cluster.supports(hook));
     let move: Move;
     for (move in MOVES) if (!missing.includes(move)) this.moves.push(...Array<Move>(this.pick(MOVES[move])).fill(move));
     // A change of members is most dangerous while only some nodes know of the one before.
@@ -134,6 +135,38 @@ export class Adversary extends Dice {
         this.names.filter((name) => !voters.includes(name) || this.chance(20)),
       );
     if (this.chance(40)) yield* this.round({ type: 'timer', node }, [node, old]);
+  }
+
+  /** A follower's write outlasts its leader. It ends while the next leader's entries are being written, and then the follower crashes. */
+  private *pause(): Waiting<void> {
+    const { cluster } = this;
+    const [old] = cluster.leaders();
+    // The next leader needs a majority without the two nodes that have the entry.
+    if (old === undefined || this.names.length < 5) return;
+    const [, slow = old, next = old] = this.group(old, 2);
+    yield* this.round({ type: 'timer', node: old }, this.names);
+    yield* this.holdWrite(old, slow, cluster.messages.length);
+    const voters = this.names.filter((name) => name !== slow && isUpToDate(cluster.view(next), cluster.view(name)));
+    const since = cluster.messages.length;
+    yield* this.campaign(next, voters);
+    if (cluster.view(next).state !== 'Leader') return;
+    yield* this.holdWrite(next, slow, since);
+    yield* cluster.take({ type: 'resume', node: slow, hold: this.chance(50) ? 1 : undefined });
+    yield* cluster.take({ type: 'restart', node: slow });
+    yield* this.faults.backlog(next);
+    yield* this.faults.exchange(
+      voters.filter((name) => name === next || this.chance(50)),
+      since,
+    );
+  }
+
+  /** Submits a command, and gives a follower the leader's messages from a position on. Each of the follower's writes stays unfinished. */
+  private *holdWrite(leader: string, follower: string, since: number): Waiting<void> {
+    const { cluster } = this;
+    yield* cluster.takeAndWait({ type: 'submit', node: leader });
+    for (const message of cluster.messages.slice(since))
+      if (message.from === leader && message.node === follower && message.sender.state === 'Leader')
+        yield* cluster.take({ ...message, hold: 1 });
   }
 
   /** Lets a leader become ready for reads. The replies to its next requests stay in flight. */

@@ -38,7 +38,8 @@ it('a Raft that polls, blocks in calls and persists under its mutex passes, with
   const schedules = BUGS.map(([, , schedule]) => schedule);
   const [first, second] = [await lab([], 10, schedules), await lab([], 10, schedules)];
   expect(first.rules).toEqual([]);
-  expect(second.kit).toEqual(first.kit);
+  expect(first.limits.join()).not.toContain('different results');
+  expect(second.result.actions).toEqual(first.result.actions);
 });
 
 it.for(BUGS)('the bug %s breaks %s', async ([bug, rule, schedule]) => {
@@ -113,7 +114,7 @@ it('a panic in any goroutine and a deadlock each fail their step, and the proces
   ]);
 });
 
-it.skipIf(process.platform === 'win32')('the goroutines of old nodes are freed once the process is large', () => {
+it('the goroutines of old nodes are freed once the process is large', () => {
   const count = submit('goroutines');
   const [first = 0, grown, last] = told(probe(count, RESTART, CREATE, count, submit('grow'), CREATE, count)).map(Number);
   expect(grown).toBeGreaterThan(first);
