@@ -82,13 +82,13 @@ VARIABLES step, msgs
 Run == <<
 ${lines.join(',\n')} >>
 
-Takes(type, i, other) ==
-    /\\ step <= Len(Run) /\\ Run[step].type = type /\\ Run[step].node = i /\\ Run[step].other = other
-    /\\ ObserveService(i, IF type \\in {"start", "restart"} THEN type ELSE "step", Run[step].seen, Run[step].commands, Run[step].confirmed)
-    /\\ msgs' = Run[step].msgs
+Is(type, i, other) == step <= Len(Run) /\\ Run[step].type = type /\\ Run[step].node = i /\\ Run[step].other = other
+Shows(i) ==
+    /\\ ObserveService(i, IF Run[step].type \\in {"start", "restart"} THEN Run[step].type ELSE "step", Run[step].seen, Run[step].commands, Run[step].confirmed)
+    /\\ msgs' = Run[step].msgs /\\ step' = step + 1
 
-${own.map((type) => `${actionOf(type)}(i) == Takes("${type}", i, i) /\\ step' = step + 1`).join('\n')}
-${paired.map((type) => `${actionOf(type)}(i, j) == Takes("${type}", i, j) /\\ step' = step + 1`).join('\n')}
+${own.map((type) => `${actionOf(type)}(i) == Is("${type}", i, i) /\\ Shows(i)`).join('\n')}
+${paired.map((type) => `${actionOf(type)}(i, j) == Is("${type}", i, j) /\\ Shows(i)`).join('\n')}
 
 RunInit == ServiceInit /\\ step = 1 /\\ msgs = {}
 RunNext == \\E i \\in Server :
