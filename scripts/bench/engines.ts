@@ -58,6 +58,7 @@ export const ENGINES: readonly string[] = Object.keys(MAKERS);
 /** The engines that run each group of models. */
 const ENGINES_OF: Readonly<Record<Group, readonly string[]>> = {
   industrial: [OURS, THEIRS, PEER],
+  long: [OURS, THEIRS, PEER],
   public: [OURS, THEIRS, PEER],
   vanlightly: [OURS, THEIRS, PEER],
   ours: [OURS, THEIRS, PEER],

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { type Derived, type Edit, INDUSTRIAL, PROGRESS, TEMPORAL, VANLIGHTLY } from './derived-models.ts';
 import { LONG, type PublicModel, SHORT } from './public-models.ts';
 
-export const GROUPS = ['industrial', 'public', 'vanlightly', 'ours', 'workers', 'temporal', 'growth'] as const;
+export const GROUPS = ['industrial', 'long', 'public', 'vanlightly', 'ours', 'workers', 'temporal', 'growth'] as const;
 export type Group = (typeof GROUPS)[number];
 
 export interface Task {

@@ -32,6 +32,7 @@ export function figuresText(tasks: readonly Task[], { runs, conditions }: Measur
     ['Conditions', [...conditions, commits].map((line) => `- ${line}`).join('\n')],
     ['Summary of the public models', summaryTable(tasks, lines)],
     ['Each model', speedTable(of('industrial', 'public', 'vanlightly', 'ours'))],
+    ['Long runs', speedTable(of('long'))],
     ['Two workers', workersTable(of('workers'))],
     ['Temporal properties', workersTable(of('temporal'))],
     ['Ten times the states', growthTable(of('growth'))],
