@@ -155,10 +155,10 @@ export class Expander implements Sink {
     this.observer = options.watch?.observer(program);
     this.audit = options.audit;
     this.isWitnessed = options.witness?.step !== undefined;
-    // TLC evaluates constraints on known states too. We skip that unless it has a visible effect.
-    const isWatched = this.isWitnessed || constraintsShow(model);
+    // TLC evaluates constraints on known states too. We skip that unless it has a visible effect, or may fail for this step.
+    const isWatched = this.isWitnessed || constraintsShow(model) || actionConstraints.length > 0;
     this.whole = this.canonical !== undefined || isWatched || (options.graph !== undefined && cutsStepsToKnown(model));
-    const canSkip = this.canonical?.evaluatesView === false && !isWatched && options.graph === undefined && actionConstraints.length === 0;
+    const canSkip = this.canonical?.evaluatesView === false && !isWatched && options.graph === undefined;
     this.repeats = canSkip ? Heap.thresholdsOf(model.heap).repeatedStates : Infinity;
     this.eager = this.whole || options.graph !== undefined || constraints.length + actionConstraints.length > 0;
     this.enough = options.enough ?? Infinity;
