@@ -16,7 +16,7 @@ const CHECKER_PHASES = [
   'causes',
   'explore',
 ];
-const COMPILER_PHASES = ['analysis', 'runtime', 'generator', 'collections', 'natives', 'expressions', 'actions', 'program'];
+const COMPILER_PHASES = ['analysis', 'runtime', 'generator', 'passes', 'collections', 'natives', 'expressions', 'actions', 'program'];
 
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 

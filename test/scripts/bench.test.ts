@@ -150,12 +150,12 @@ describe('measuring', () => {
     write('pull-raft/PullRaft', original);
     const derived = (): readonly string[] =>
       tasks({ examples: undefined, vanlightly: folder }, folder)
-        .filter(({ group }) => group === 'vanlightly')
+        .filter(({ group }) => group === 'long' || group === 'vanlightly')
         .map(({ cfg }) => readFileSync(cfg, 'utf8').trim().replace(/\s+/g, ' '));
     expect(derived()).toEqual([
+      'MaxElections = 7 MaxRestarts = 8 VIEW V SYMMETRY S CHECK_DEADLOCK FALSE',
       'MaxElections = 1 MaxRestarts = 1 CHECK_DEADLOCK FALSE',
       'MaxElections = 1 MaxRestarts = 1 VIEW V CHECK_DEADLOCK FALSE',
-      'MaxElections = 7 MaxRestarts = 8 VIEW V SYMMETRY S CHECK_DEADLOCK FALSE',
     ]);
     write('standard-raft/Raft', 'MaxElections = 7');
     expect(derived).toThrow('has changed');

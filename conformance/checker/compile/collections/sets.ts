@@ -7,6 +7,7 @@ import { bool, type Code, type Ctx, konst } from '../generator/code.ts';
 import type { Gen, Handlers } from '../generator/gen.ts';
 import { isPower, unfold, unfoldCalls } from '../generator/names.ts';
 import { domainOfPath, elementsOf, isBag, keyAt, keysOf, type Path, pathOf, readPath, segmentMethod } from '../generator/state.ts';
+import { earlyGuards } from '../passes/early-guards.ts';
 import { RUN_ALL } from '../runtime/step-cache.ts';
 import { filtered, type Wanted } from './filter.ts';
 import { memberOfKnown } from './membership.ts';
@@ -168,12 +169,22 @@ export function forEachBinding(
     outer = { ...outer, env: { sym, binding: g.closure(b.set, ctx.env, ctx), outer: outer.env } };
     return { k: 'ref', sym, loc: b.set.loc } as const;
   });
+  const condition = isPremise !== true ? formula : formula?.k === 'prim' && ['=>', '~'].includes(formula.op) ? formula.args[0] : undefined;
+  const early = condition && earlyGuards(g, names, condition, ctx);
   const go = (i: number, at: Ctx, elements: readonly Code[]): void => {
     const b = names[i];
     const set = sets[i];
     if (b === undefined || set === undefined) return body(at, elements);
     const { env } = at;
-    const each = (element: Code, inner: Ctx): void => go(i - 1, bindElement(g, b, element, { ...inner, env }), [element, ...elements]);
+    const each = (element: Code, inner: Ctx): void => {
+      const round = bindElement(g, b, element, { ...inner, env });
+      const guard = i > 0 ? early?.of.get(b) : undefined;
+      if (guard === undefined) return go(i - 1, round, [element, ...elements]);
+      const [test, then] = [g.branch(round), g.branch(round)];
+      const mayPass = both(g, `!${early?.areSafe}`, test, g.bool(guard, test), round, '||');
+      go(i - 1, then, [element, ...elements]);
+      round.block.out.enclose(`if (${mayPass.js}) {`, then);
+    };
     // Only the innermost loop knows all the other names.
     const loop = i === 0 && formula !== undefined ? wanting(b, formula, at, isPremise) : {};
     forEach(g, set, { ...at, env: outer.env }, each, { ...loop, isOfSteps });

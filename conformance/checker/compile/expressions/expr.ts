@@ -16,6 +16,7 @@ import { outlined } from '../generator/outline.ts';
 import { isShared, pathOf, readVariable } from '../generator/state.ts';
 import { NATIVES } from '../natives/natives.ts';
 import { shared } from '../natives/support.ts';
+import { rememberedCall } from '../passes/pure-calls.ts';
 import { Source } from '../runtime/reads.ts';
 import { attempt } from '../runtime/tentative.ts';
 import { genPassedCall, genRecursiveCall, genRecursiveFunction, isRecursiveFunction } from './recursive-definitions.ts';
@@ -218,7 +219,10 @@ function genCallee(g: Gen, op: Callee, args: readonly Arg[], env: Env | undefine
   const kept = sharedFunction(g, op, ctx);
   if (kept !== undefined) return kept;
   if (isLargeCall(g, op, captured?.at)) return callLarge(g, op, args, captured?.at, ctx);
-  return g.gen(op.body, { ...ctx, env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx) });
+  return (
+    rememberedCall(g, op, args, ctx) ??
+    g.gen(op.body, { ...ctx, env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx) })
+  );
 }
 
 /** The value of a parameterless definition that uses random operators, or undefined for other definitions. As in TLC, it is drawn once per run. */

@@ -12,7 +12,7 @@ import type { Gen } from '../generator/gen.ts';
 import { lazily } from '../generator/large.ts';
 import { RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
 import { readsAll } from '../generator/state.ts';
-import { CallCache } from '../runtime/call-cache.ts';
+import { isPureOperator, remembered } from '../passes/pure-calls.ts';
 
 /** Marks a function value that is being computed. No value has this id. */
 const BEGUN = -4;
@@ -206,22 +206,10 @@ function operatorFunction(g: Gen, { op, loc }: OpArg, how: Passing, ctx: Ctx): s
 function operatorBody(g: Gen, op: OpSym, name: string, passing: readonly Passing[], ctx: Ctx): void {
   const inner = g.loop(ctx);
   const { names, env } = receive(g, op.params, passing, ctx.env);
-  const js = g.any(bodyOf(op), { ...inner, env, recursive: true });
-  const { out } = ctx.block;
-  out.line(`function ${name}(${names.join(', ')}) {`);
-  // An operator that reads no state gives the same result for the same arguments in all states. Arguments that were not evaluated yet are left alone.
-  const keeps = !op.captures && names.length > 0 && op.params.every((p) => p.arity === 0) && g.analysis.isStable(bodyOf(op));
-  const kept = keeps ? g.ref('kept', new CallCache(names.length)) : undefined;
-  if (kept === undefined) {
-    out.parts.push(inner.block.out);
-    out.line(`return ${js};\n}`);
-    return;
-  }
-  const lazy = names.filter((_, i) => passing[i] !== 'value').map((n) => `typeof ${n} === 'number'`);
-  const pushes = names.map((n) => `${kept}.push(${n});`).join(' ');
-  const known = g.name('c');
-  out.line(`const ${known} = ${lazy.length === 0 ? 'true' : `(${lazy.join(' && ')})`};`);
-  out.line(`if (${known}) { ${pushes} const v = ${kept}.find(); if (v !== -2) return v; }`);
-  out.parts.push(inner.block.out);
-  out.line(`const v = ${js};\nif (${known} && !H.isDeferred(v)) { ${pushes} ${kept}.keep(v); }\nreturn v;\n}`);
+  const isPure = isPureOperator(g, op);
+  const body = isPure ? g.branch(inner) : inner;
+  const result: Code = { js: g.any(bodyOf(op), { ...body, env, recursive: true }), rep: 'id', lazy: true };
+  const areValues = names.map((js) => `typeof ${js} === 'number'`).join(' && ');
+  const { js } = isPure ? remembered(g, op, names, result, body, inner, areValues) : result;
+  ctx.block.out.enclose(`function ${name}(${names.join(', ')}) {`, inner, `return ${js};\n}`);
 }

@@ -7,7 +7,7 @@ type Question<T> = (analysis: Analysis, x: X, env: Env | undefined) => T;
 
 /**
  * Makes a question from the answer for an expression alone, and a way to join it with the answer for an argument.
- * @param ofPassed the answer for an argument of a recursion that has another meaning under a prime
+ * @param ofPassed the answer for an argument that is passed at run time
  */
 function question<T>(own: (analysis: Analysis, x: X) => T, join: (a: T, b: T) => T, ofPassed?: (binding: Binding) => T): Question<T> {
   const known = new WeakMap<Binding, T>();
@@ -15,7 +15,7 @@ function question<T>(own: (analysis: Analysis, x: X) => T, join: (a: T, b: T) =>
     let answer = own(analysis, x);
     for (const sym of analysis.parameters(x)) {
       const binding = lookup(env, sym)?.binding;
-      if (binding !== undefined && ofPassed !== undefined && hasTwoStates(binding)) answer = join(answer, ofPassed(binding));
+      if (binding !== undefined && ofPassed !== undefined) answer = join(answer, ofPassed(binding));
       if (binding?.k !== 'closure' && binding?.k !== 'operator') continue;
       const body: X = binding.k === 'closure' ? binding.x : { k: 'call', op: binding.op, args: [], loc: x.loc };
       const ofArgument = known.get(binding) ?? ask(analysis, body, binding.env);
@@ -33,18 +33,21 @@ const or = (a: boolean, b: boolean): boolean => a || b;
 export const primed: Question<boolean> = question(
   (analysis, x) => analysis.hasPrime(x),
   or,
-  ({ k }) => k === 'function',
+  (binding) => hasTwoStates(binding) && binding.k === 'function',
 );
 
 /** Whether an expression reads a variable. */
-export const readsState: Question<boolean> = question(
-  (analysis, x) => analysis.varies(x),
-  or,
-  () => true,
-);
+export const readsState: Question<boolean> = question((analysis, x) => analysis.varies(x), or, hasTwoStates);
 
 /** Whether a conjunct may lead to more than one state. If in doubt, the answer is true. */
 export const branches: Question<boolean> = question((analysis, x) => analysis.recurses(x) || analysis.hasChoice(x), or);
+
+/** Whether an extra evaluation may take long, or be visible. An argument that is not evaluated yet could be anything. */
+export const isCostly: Question<boolean> = question(
+  (analysis, x) => analysis.loops(x) || analysis.searches(x) || !analysis.isPure(x),
+  or,
+  (binding) => binding.k === 'function' || (binding.k === 'code' && binding.code.lazy === true),
+);
 
 /** The indexes of the variables that an expression reads. */
 export const variablesRead: Question<readonly number[]> = question<readonly number[]>(

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SEED } from '../../../seed.ts';
 import { isListedRefusal, Subject } from './compare-specs.ts';
+import { randomLoopSpecification } from './loops.ts';
 import { randomMessageSpecification } from './messages.ts';
 import * as modes from './modes.ts';
 import { randomSpecification } from './specs.ts';
@@ -15,6 +16,7 @@ interface Row {
   readonly runs: number;
   /** Whether the specifications are about messages. */
   readonly hasMessages?: true;
+  readonly generate?: typeof randomSpecification;
   /** The least that must be compared, so that the test cannot pass by skipping. */
   readonly atLeast: Readonly<Record<string, number>>;
 }
@@ -50,6 +52,13 @@ const ROWS: readonly Row[] = [
     hasMessages: true,
     atLeast: { 'temporal searches in threads': 1 },
   },
+  {
+    name: 'guards of quantifiers, and operators that read no state',
+    modes: [modes.atRealThresholds, modes.oneThread],
+    runs: 200,
+    generate: randomLoopSpecification,
+    atLeast: { ok: 30, safety: 10, error: 10 },
+  },
 ];
 
 describe('random specifications', () => {
@@ -61,7 +70,7 @@ describe('random specifications', () => {
       const count = (what: string): void => {
         seen[what] = (seen[what] ?? 0) + 1;
       };
-      const specifications = tapes(4000).map(row.hasMessages ? randomMessageSpecification : randomSpecification);
+      const specifications = tapes(4000).map(row.generate ?? (row.hasMessages ? randomMessageSpecification : randomSpecification));
       const property = fc.property(specifications, row.hasMessages ? withSegments : lowThresholds, (spec, thresholds) => {
         const subject = new Subject(spec);
         const answers = subject.answers();
