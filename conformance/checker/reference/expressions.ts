@@ -4,6 +4,7 @@
  */
 import { nth } from '../common/cast.ts';
 import type { Arg, Binder, Callee, ExceptUpdate, ParamSym, X, XOf } from '../semantics/ir.ts';
+import { fieldTests } from './field-tests.ts';
 import { type Argument, LIBRARY, STRING } from './library.ts';
 import { bind, bindLet, type Configuration, type Env, Names, NO_STEP, type Step, type Term, valueIn } from './names.ts';
 import { filter, functions, intersection, isSubset, type Operand, product, subsets, union } from './sets.ts';
@@ -26,7 +27,9 @@ import {
 
 /** `x, y \in S` is short for `x \in S, y \in S`. */
 const separate = (bounds: readonly Binder[]): readonly Binder[] =>
-  bounds.flatMap((bound) => (bound.tuple || bound.syms.length === 1 ? bound : bound.syms.map((sym) => ({ ...bound, syms: [sym] }))));
+  bounds.every(({ syms }) => syms.length === 1)
+    ? bounds
+    : bounds.flatMap((bound) => (bound.tuple || bound.syms.length === 1 ? bound : bound.syms.map((sym) => ({ ...bound, syms: [sym] }))));
 
 export const UNASSIGNED = 'has no value yet';
 
@@ -83,7 +86,8 @@ export abstract class Evaluator {
     const { u } = this;
     switch (x.k) {
       case 'quant':
-        return this.someBinding(x.bounds, env, step, (inner) => this.holds(x.body, inner, step) === (x.q === 'E')) === (x.q === 'E');
+        if (x.q === 'E') return this.someBinding(x.bounds, env, step, (inner) => this.holds(x.body, inner, step), x.body);
+        return !this.someBinding(x.bounds, env, step, (inner) => !this.holds(x.body, inner, step));
       case 'choose':
         for (const item of u.elements(this.value(x.set ?? fail('a CHOOSE has no set'), env, step)))
           if (this.holds(x.body, this.bindPattern(env, x, item), step)) return item;
@@ -101,10 +105,11 @@ export abstract class Evaluator {
       case 'setEnum':
       case 'setMap':
         return u.set(this.members(x, env, step).map((member) => this.value(member.x, member.env, step)));
-      case 'setFilter':
-        return filter(u, asSet(this.value(x.bound.set, env, step)), (item) =>
-          this.holds(x.body, this.bindPattern(env, x.bound, item), step),
-        );
+      case 'setFilter': {
+        const mayHold = fieldTests(this, x.bound, x.body, env);
+        const holds = (item: Value): boolean => mayHold(item) && this.holds(x.body, this.bindPattern(env, x.bound, item), step);
+        return filter(u, asSet(this.value(x.bound.set, env, step)), holds);
+      }
       case 'times':
         return product(
           u,
@@ -215,21 +220,28 @@ export abstract class Evaluator {
     return terms;
   }
 
-  /** Tries the bindings of the names until `test` returns true. As in TLC, the first name changes fastest. */
-  protected someBinding(bounds: readonly Binder[], env: Env, step: Step, test: (env: Env) => boolean | undefined): boolean {
+  /**
+   * Tries the bindings of the names until `test` returns true. As in TLC, the first name changes fastest.
+   * @param condition what `test` evaluates, if it does nothing where that is false
+   */
+  protected someBinding(bounds: readonly Binder[], env: Env, step: Step, test: (env: Env) => boolean | undefined, condition?: X): boolean {
     const binders = separate(bounds);
     const sets = binders.map(({ set }) => this.operand(set, env, step));
     const from = (i: number, inner: Env): boolean => {
       this.u.spend();
       if (i < 0) return test(inner) === true;
-      for (const item of this.u.elements(nth(sets, i)())) if (from(i - 1, this.bindPattern(inner, nth(binders, i), item))) return true;
+      const binder = nth(binders, i);
+      const mayHold = fieldTests(this, binder, i === 0 ? condition : undefined, inner);
+      for (const item of this.u.elements(nth(sets, i)()))
+        if (mayHold(item) && from(i - 1, this.bindPattern(inner, binder, item))) return true;
       return false;
     };
     return from(binders.length - 1, env);
   }
 
   private bindPattern(env: Env, { syms, tuple }: Pick<Binder, 'syms' | 'tuple'>, value: Value): Env {
-    const parts = tuple ? this.u.items(value) : [value];
+    if (!tuple) return bind(env, nth(syms, 0), value);
+    const parts = this.u.items(value);
     if (parts.length !== syms.length) fail('a tuple does not fit its pattern');
     return syms.reduce((outer, sym, i) => bind(outer, sym, nth(parts, i)), env);
   }

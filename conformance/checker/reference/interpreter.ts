@@ -78,7 +78,7 @@ export class Interpreter extends Evaluator {
       case 'let':
         return go(x.body, bindLet(x, env));
       case 'quant':
-        if (x.q === 'E') return this.someBinding(x.bounds, env, step, (inner) => go(x.body, inner));
+        if (x.q === 'E') return this.someBinding(x.bounds, env, step, (inner) => go(x.body, inner), x.body);
         return this.solveAll(this.instances(x, env, step), 0, goal, built, then);
       case 'boxAction':
         return go(x.action, env) || go(unchanged(x.sub), env);

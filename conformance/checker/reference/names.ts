@@ -40,8 +40,11 @@ export interface Term {
   /** Whether it reads no variable. */
   readonly isConstant?: boolean;
   /** Its value in one step. Without this, a recursion would evaluate its arguments exponentially often. */
-  known?: Step & { readonly value: Value };
+  known?: (Step & { readonly value: Value }) | undefined;
 }
+
+/** All terms that names stand for have the same fields, because V8 is slow to tell more than four shapes apart. */
+const termOf = (x: X, env: Env, isConstant = false): Term & { env: Env } => ({ x, env, isConstant, known: undefined });
 
 interface Operator {
   readonly op: Callee;
@@ -57,7 +60,7 @@ export const bind = (outer: Env, sym: Callee, value: Value): Env => ({ sym, mean
 
 /** The definitions of a LET see each other. */
 export function bindLet({ defs }: XOf<'let'>, outer: Env): Env {
-  const meanings = defs.map((op) => (op.params.length === 0 && op.body !== undefined ? { x: op.body, env: outer } : { op, env: outer }));
+  const meanings = defs.map((op) => (op.params.length === 0 && op.body !== undefined ? termOf(op.body, outer) : { op, env: outer }));
   const env = defs.reduce<Env>((rest, sym, i) => ({ sym, meaning: nth(meanings, i), outer: rest }), outer);
   for (const meaning of meanings) meaning.env = env;
   return env;
@@ -139,14 +142,16 @@ export class Names {
   }
 
   private argument(arg: Arg, env: Env): Meaning {
-    return arg.k === 'opArg' ? this.meaningOf(arg.op, env) : { x: arg, env };
+    if (arg.k === 'opArg') return this.meaningOf(arg.op, env);
+    const passedOn = arg.k === 'ref' && arg.sym.k === 'param' ? this.meaningOf(arg.sym, env) : undefined;
+    return passedOn !== undefined && 'value' in passedOn ? passedOn : termOf(arg, env);
   }
 
   private global(op: Callee): Meaning {
     const value = this.config.get(op);
     if (value !== undefined) return { value };
     if (op.k !== 'op' || op.native !== undefined || op.body === undefined || op.params.length > 0) return { op, env: undefined };
-    return { x: op.body, env: undefined, isConstant: !this.readsVariable(op.body) };
+    return termOf(op.body, undefined, !this.readsVariable(op.body));
   }
 
   private readsVariable(x: X): boolean {

@@ -82,12 +82,18 @@ export const isUntyped = (v: Value): boolean => typeof v === 'object' && v.k ===
  */
 export type Reading = 'lazy' | 'eager';
 
+/** A list of this length is first searched for an identical value, which needs no comparisons. */
+const SHORT_LIST = 16;
+/** The texts of longer values are not kept, because nested ones would take quadratic memory. */
+const SHORT_TEXT = 1000;
+
 /** Compares, lists and searches values, and counts the work. */
 export class Universe {
   readonly isEager: boolean;
   work = 0;
   /** The interpreter gives up when `work` exceeds this. */
   limit: number = Infinity;
+  private readonly texts: WeakMap<object, { readonly text: string; readonly work: number }> = new WeakMap();
   private readonly rank: (name: string) => number;
 
   /** @param rank orders strings and model values, which decides what CHOOSE returns */
@@ -134,6 +140,9 @@ export class Universe {
 
   /** The position of a value in an ordered list, or -1. */
   indexOf(items: readonly Value[], value: Value): number {
+    // Most searches are for the field of a record.
+    const found = items.length <= SHORT_LIST ? items.indexOf(value) : -1;
+    if (found >= 0) return found;
     for (let low = 0, high = items.length; low < high; ) {
       const middle = (low + high) >> 1;
       const order = this.compare(value, nth(items, middle));
@@ -211,6 +220,16 @@ export class Universe {
     if (typeof value === 'string') return JSON.stringify(value);
     if (typeof value !== 'object') return String(value).toUpperCase();
     if (value.k === 'model') return value.name;
+    const known = this.texts.get(value);
+    const before = this.work;
+    // A known text counts as the same work, so that a sample stays the same size.
+    this.spend(known?.work ?? 0);
+    const text = known?.text ?? this.showCollection(value);
+    if (known === undefined && text.length <= SHORT_TEXT) this.texts.set(value, { text, work: this.work - before });
+    return text;
+  }
+
+  private showCollection(value: SetValue | FunctionValue): string {
     const shown = (values: readonly Value[]): readonly string[] => values.map((item) => this.show(item));
     if (kindOf(value) === 'set') return `{${shown(this.list(value)).join(', ')}}`;
     const f = this.table(value);
