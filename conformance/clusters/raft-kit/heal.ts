@@ -16,8 +16,8 @@ const HEARTBEATS_PER_COMMAND = 4;
 /** The deliveries for each node between two timers. Nodes may answer each other for ever. */
 const DELIVERIES = 20;
 
-/** A leader that has once begun a handover gets this many more heartbeats to give it up, which takes an election timeout or two. */
-const HANDOVER_HEARTBEATS = 200;
+/** A leader that has once begun a handover gets this many more rounds to give it up, which takes an election timeout or two. */
+const HANDOVER_ROUNDS = 200;
 
 export function hasHandedOver({ events }: Cluster, node: string | undefined): boolean {
   return events.some(({ step }) => step.type === 'transfer' && step.node === node);
@@ -58,7 +58,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
 
   /** On a real clock, the heartbeats of a leader that refuses all commands would prevent the election that cures it. */
   function* awaitHandover(leader: string): Waiting<void> {
-    for (let beat = 0; beat < HANDOVER_HEARTBEATS; beat++) {
+    for (let beat = 0; beat < HANDOVER_ROUNDS; beat++) {
       if (cluster.isOver || judge.holds('HandoverEnds', [leader], commands())) return;
       yield* round(beat % HEARTBEATS_PER_COMMAND === 0 ? 'submit' : 'timer', leader);
     }

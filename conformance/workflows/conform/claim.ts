@@ -78,6 +78,9 @@ function kitText({ name, bounds, result: { actions, transitions } }: ModelReport
     `in ${count('schedules', 'schedule')} with ${counted(transitions, 'step')}, ${count('elections won', 'elected leader')}`,
     `and ${count('commands committed', 'committed command')}${exceptions && `, except: ${exceptions}`}.`,
     ...(also.length === 0 ? [] : [`The schedules had ${also.join(', ')}.`]),
+    ...(level === 'steps' && actions.has('schedules with races')
+      ? ['The rules for steps were checked only up to the first race of a schedule.']
+      : []),
     ...(unreported === '' ? [] : [`The code broke rules for steps, which \`level: 'steps'\` reports: ${unreported}.`]),
     `Progress after the faults was seen in ${count('recoveries', 'schedule')}.`,
     ...(limits.length === 0 ? [] : [`Limits: ${limits.join('; ')}.`]),
