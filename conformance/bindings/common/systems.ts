@@ -81,9 +81,14 @@ export function once(step: SpecStep): OwedStep<never> {
   return { name: step.name, parameters: step.parameters, unless: [step] };
 }
 
-/** Tests an owed step in another state. The fields are listed, because a spread that adds a field is slow. */
-export function owedIn<S>(state: S, { name, parameters, unless = none() }: OwedStep<S>): OwedStep<S> {
-  return { name, parameters, unless, in: state };
+/** Tests owed steps as if only these messages were in flight. */
+export function owedIn<M>(
+  network: Network<M>,
+  ...steps: readonly OwedStep<never>[]
+): readonly (Omit<OwedStep<never>, 'replacing'> & { readonly replacing: { readonly network: Network<M> } })[] {
+  const replacing = { network };
+  // The fields are listed, because a spread that adds a field is slow.
+  return steps.map(({ name, parameters, unless = none() }) => ({ name, parameters, unless, replacing }));
 }
 
 // To explain a divergence, the runner evaluates a protocol's helper functions on the acting process and on the message that it receives.

@@ -11,6 +11,7 @@ import type {
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import { asNumber, type Binding, type BoundModel, type OwedStep, type Refinement } from '../../runner/index.ts';
+import { owedByServer } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
@@ -28,14 +29,16 @@ type Owed = OwedStep<ObservedMultiPaxos>;
 /** The actions that no later event would trigger, so a replica must take them as soon as they are enabled. */
 const FOLLOW_UPS = ['BecomeLeader', 'GoOnProposing', 'Commit', 'AnswerReads', 'AnswerFollowerReads'] as const;
 
+/** What an event has changed. An accepted read changes the history. */
+type Changed = 'nothing' | 'system' | 'history';
+
 /** The actions that an event asks for. The replica must take each of them that is enabled. */
 function askedFor(
   c: MultiPaxosModelConfig,
   a: MultiPaxosStepAction,
-  to: ObservedMultiPaxos,
-  from: ObservedMultiPaxos,
+  before: MultiPaxosState,
+  changed: Changed,
 ): readonly MultiPaxosInput[] {
-  const before = at(from.processes, a.i);
   switch (a.type) {
     case 'Receive':
       if (isIgnored(c, before, a.m)) return none();
@@ -45,7 +48,7 @@ function askedFor(
     case 'ClientRequest':
       return [{ type: 'Propose', v: a.v }];
     case 'ClientRead':
-      return [a, { type: 'FollowerRead', r: a.r }, ...(to.history === from.history ? [] : [{ type: 'RequestReadIndexes' } as const])];
+      return [a, { type: 'FollowerRead', r: a.r }, ...(changed !== 'history' ? [] : [{ type: 'RequestReadIndexes' } as const])];
     case 'TakeSnapshot':
       return [a];
     case 'QuorumTimeout':
@@ -59,13 +62,19 @@ function askedFor(
 
 function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<Table['owed']> {
   const followUps = mapOf(c.replicas, (i) => FOLLOW_UPS.map((type) => specStep({ type, i })));
+  const after = (changed: Changed): NonNullable<Refinement<ObservedMultiPaxos, MultiPaxosStepAction, string>['owed']> =>
+    owedByServer((a, _, before): readonly Owed[] => {
+      const steps = askedFor(c, a, before, changed).map((input) => once(specStep({ ...input, i: a.i })));
+      // The network contains only the message that was received, so that a step counts even if its messages are already in flight.
+      const network = a.type === 'Receive' ? [a.m] : none<MultiPaxosMessage>();
+      const asked = a.type === 'Receive' || a.type === 'HeartbeatTimeout' ? owedIn(network, ...steps) : steps;
+      return changed === 'nothing' ? asked : [...asked, ...at(followUps, a.i)];
+    });
+  const owedIf = { nothing: after('nothing'), system: after('system'), history: after('history') };
   return (a, to, from) => {
     if (a.type === 'Lose') return none();
-    // The network contains only the message that was received, so that a step counts even if its messages are already in flight.
-    const network = a.type === 'Receive' ? [a.m] : none<MultiPaxosMessage>();
-    const alone = a.type === 'Receive' || a.type === 'HeartbeatTimeout' ? { ...to, network } : to;
-    const asked = askedFor(c, a, to, from).map((input): Owed => owedIn(alone, once(specStep({ ...input, i: a.i }))));
-    return to === from ? asked : [...asked, ...at(followUps, a.i)];
+    if (to === from) return owedIf.nothing(a, to, from);
+    return (to.history === from.history ? owedIf.system : owedIf.history)(a, to, from);
   };
 }
 

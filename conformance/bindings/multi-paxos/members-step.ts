@@ -3,8 +3,9 @@ import { at, type Model, mapOf } from '../../../src/core/index.ts';
 import type { MultiPaxosStepAction as Action, MultiPaxosMessage, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding } from '../../runner/index.ts';
-import { once, strangersOf } from '../common/systems.ts';
+import type { Binding, OwedStep } from '../../runner/index.ts';
+import { owedByServer } from '../common/by-server.ts';
+import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { rememberingObserver } from '../system/remember.ts';
 import type { Module } from './binding.ts';
@@ -49,21 +50,21 @@ export function membersStepBinding(own: Module = code): Binding<ObservedMultiPax
           ChangeVoters: planned,
         },
         // A replica must take the requested action if it is enabled, and then every action that no later event would trigger.
-        owed: (event, to, from) => {
+        owed: owedByServer((event, _, before): readonly OwedStep<ObservedMultiPaxos>[] => {
           const { type, i, ...a } = event;
           const followUps = at(followUpsOf, i);
           if (event.type === 'Receive' && event.m.type === 'HeartbeatReply') {
             const heard = specStep({ type: 'HandleHeartbeatReply', i, m: event.m });
             // The replica has received only this message, so the others are removed from the network.
-            return [{ ...once(heard), in: { ...to, network: [event.m] } }, ...followUps];
+            return [...owedIn([event.m], once(heard)), ...followUps];
           }
           if (event.type === 'QuorumTimeout') return [specStep({ ...event, type: 'LoseQuorum' })];
           if (type === 'TakeSnapshot') return [...followUps, once(specStep({ type, i }))];
           if ('v' in a) return [...followUps, once(specStep({ type: 'Propose', i, v: a.v }))];
           if (type === 'TransferLeadership' && 'j' in a) return [...followUps, once(specStep({ type: 'HandOver', i, j: a.j }))];
-          const changes = commandsFor(config, event, at(from.processes, i)).map((v) => specStep({ type: 'Propose', i, v }));
+          const changes = commandsFor(config, event, before).map((v) => specStep({ type: 'Propose', i, v }));
           return [...followUps, ...changes.map((step) => ({ ...step, unless: changes }))];
-        },
+        }),
         properties: { ...membershipProperties(config, own), ...eventProperties(config, own) },
         strangers: strangersOf(config.replicas, (to, from, { maxBal }): MultiPaxosMessage => ({ type: 'HandOver', to, from, bal: maxBal })),
       };

@@ -8,7 +8,6 @@ import type {
   MultiPaxosStepAction as Action,
   Members,
   Msg1a,
-  MultiPaxosEvent,
   MultiPaxosMessage,
   MultiPaxosModelConfig,
   MultiPaxosState,
@@ -18,7 +17,7 @@ import type {
 import { actions, Base, Electorates, IsSettled, LastSlot, Newest, Owner, VoteOf } from '../../../src/multi-paxos/index.ts';
 import { IsPrepareQuorum } from '../../../src/multi-paxos/log.ts';
 import type { Refinement } from '../../runner/index.ts';
-import { perEvent } from '../system/remember.ts';
+import { propertiesByServer } from '../common/by-server.ts';
 import type { Module } from './binding.ts';
 
 /** The first ballot that is assigned by a hash of the replica's name. */
@@ -165,6 +164,13 @@ function haveQuorums(own: Module, c: MultiPaxosModelConfig): boolean {
   );
 }
 
+/** An event, with the replica's states around it. */
+interface Change {
+  readonly a: Action;
+  readonly before: MultiPaxosState;
+  readonly after: MultiPaxosState;
+}
+
 type Properties = NonNullable<Refinement<ObservedMultiPaxos, Action, string>['properties']>;
 
 /**
@@ -172,35 +178,31 @@ type Properties = NonNullable<Refinement<ObservedMultiPaxos, Action, string>['pr
  * @param own the module to check
  */
 export function membershipProperties(c: MultiPaxosModelConfig, own: Module): Properties {
-  const of =
-    (holds: (a: Action, after: MultiPaxosState, before: MultiPaxosState) => boolean): Properties[string] =>
-    (a, to, from) =>
-      a.type === 'Restart' || holds(a, at(to.processes, a.i), at(from.processes, a.i));
-  return {
+  const change = (a: Action, after: MultiPaxosState, before: MultiPaxosState): Change | undefined =>
+    a.type === 'Restart' ? undefined : { a, after, before };
+  return propertiesByServer(change, {
     /** Checks ballots and quorum sizes that no bounded model reaches. The result does not depend on the state, so it is checked only at first elections. */
-    IsForAnyMembers: of(
-      (a, _, before) => a.type !== 'ElectionTimeout' || before.maxBal > 0 || (haveBallots(own, c) && haveQuorums(own, c)),
-    ),
+    IsForAnyMembers: ({ a, before }) => a.type !== 'ElectionTimeout' || before.maxBal > 0 || (haveBallots(own, c) && haveQuorums(own, c)),
     /** A leader proposes exactly the requested change, and only one change at a time. */
-    MakesTheChange: of((a, after, before) => {
+    MakesTheChange: ({ a, after, before }) => {
       if (a.type === 'Receive' || LastSlot(after) === LastSlot(before)) return true;
       const made = VoteOf(after, LastSlot(before) + 1).val?.members;
       return made === undefined || compare(made, granted(c, a, before)) === 0;
-    }),
+    },
     /** A replica starts a ballot if and only if it has a reason to. */
-    StandsForAReason: of((a, after, before) => {
+    StandsForAReason: ({ a, after, before }) => {
       const seen = a.type === 'Receive' && a.m.type === '1a' ? Math.max(a.m.bal, before.maxBal) : before.maxBal;
       const runs = after.maxBal > before.maxBal && Owner(c, after.maxBal) === a.i;
       const isReason = isReasonToRun(c, a, before, after) || hasNewVoters(c, a, before, after);
       return runs === (isReason && actions.Phase1a(c, a.i, { ...before, phase: 'idle', maxBal: seen }) !== undefined);
-    }),
+    },
     /** A replica ignores a prepare request from a removed replica, unless that replica has committed more. */
-    HearsMembers: of((a, after, before) => {
+    HearsMembers: ({ a, after, before }) => {
       if (a.type !== 'Receive' || a.m.type !== '1a' || a.m.bal <= before.maxBal) return true;
       return after.maxBal >= a.m.bal === mustPromise(c, before, a.m);
-    }),
+    },
     /** A leader without a vote steps down exactly when it has proposed all reported votes again and a voter can take over. */
-    LeadsWhileItMust: of((a, after, before) => {
+    LeadsWhileItMust: ({ a, after, before }) => {
       const isAnswer = a.type === 'Receive' && a.m.type === 'HeartbeatReply' && a.m.bal === before.maxBal && a.m.missing === 0;
       const current = [...((after.phase === 'lead' ? after : before).reading.current ?? []), ...(isAnswer ? [a.m.from] : [])];
       const { voters } = Newest(c, after);
@@ -209,8 +211,8 @@ export function membershipProperties(c: MultiPaxosModelConfig, own: Module): Pro
       const hasEnded =
         after.phase === 'idle' && before.phase !== 'idle' && after.maxBal === before.maxBal && after.commit === before.commit;
       return !hasEnded || hasSuccessor || a.type === 'QuorumTimeout';
-    }),
-  };
+    },
+  });
 }
 
 /** The number of voters that form a quorum of acceptances. */
@@ -223,15 +225,12 @@ function acceptSize(c: MultiPaxosModelConfig, voters: readonly string[]): number
  * @param own the module to check
  */
 export function eventProperties(c: MultiPaxosModelConfig, own: Module): Properties {
-  const run = perEvent((s: MultiPaxosState, a: { readonly i: string } & MultiPaxosEvent) => own.step(c, a.i, s, a));
-  const of =
-    (holds: (a: Action, result: Taken, before: MultiPaxosState) => boolean): Properties[string] =>
-    (a, _, from) =>
-      a.type === 'Restart' || holds(a, run(at(from.processes, a.i), a), at(from.processes, a.i));
+  const handle = (a: Action, after: MultiPaxosState, before: MultiPaxosState): (Change & { readonly result: Taken }) | undefined =>
+    a.type === 'Restart' ? undefined : { a, after, before, result: own.step(c, a.i, before, a) };
   const count = ({ taken }: Taken, type: string): number => taken.filter((input) => input.type === type).length;
-  return {
+  const ofReplica = propertiesByServer(handle, {
     /** A replica sends heartbeats when it becomes the leader, when it commits, and when its timer expires. The last one is up to date. */
-    AnnouncesProgress: of((a, result, before) => {
+    AnnouncesProgress: ({ a, result, before }) => {
       const { state, send } = result;
       const isBeat = a.type === 'HeartbeatTimeout' && before.phase === 'lead';
       const due = count(result, 'BecomeLeader') + count(result, 'Commit') + Number(isBeat);
@@ -240,37 +239,40 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Module): Properti
       const isUpToDate =
         last === undefined || (last.commit === state.commit && (state.phase !== 'lead' || last.round === state.reading.round));
       return sent.length === due * (c.replicas.length - 1) && isUpToDate;
-    }),
+    },
     /** A round of reads waits for the next heartbeat, unless the leader is a quorum by itself. */
-    BatchesReads: of((a, result, before) => {
+    BatchesReads: ({ a, result, before }) => {
       if (a.type === 'HeartbeatTimeout') return true;
       const isAlone = count(result, 'ClientRead') > 0 && before.reading.batch.length === 0 && acceptSize(c, c.replicas) === 1;
       return count(result, 'StartReadRound') === Number(isAlone);
-    }),
+    },
     /** A leader steps down exactly when it hears no quorum of one of its voter sets. */
-    ChecksItsQuorum: of((a, { state }, before) => {
+    ChecksItsQuorum: ({ a, result: { state }, before }) => {
       if (a.type !== 'QuorumTimeout' || before.phase !== 'lead') return true;
       const isHeard = (j: string): boolean => j === a.i || a.heard.includes(j);
       const isCutOff = Electorates(c, before).some((voters) => voters.filter(isHeard).length < acceptSize(c, voters));
       return state.phase === (isCutOff && c.checkQuorum === true ? 'idle' : 'lead');
-    }),
+    },
     /** A leader hands over when it retires, unless the model forbids that successor. Otherwise it does so only at an operator's request. */
-    HandsOver: of((a, result) => {
+    HandsOver: ({ a, result }) => {
       const missing = count(result, 'Retire') - count(result, 'HandOver');
       return a.type === 'TransferLeadership' || missing === 0 || (missing === 1 && compare(c.bounds.successors, c.replicas) !== 0);
-    }),
+    },
     /** A server has no bounds, so it proposes every command that a model does. */
-    ProposesWithoutBounds: of((a, result, before) => {
+    ProposesWithoutBounds: ({ a, result, before }) => {
       if (a.type !== 'ClientRequest' || count(result, 'Propose') === 0) return true;
       const { bounds: _, ...unbounded } = c;
       return count(own.step(unbounded, a.i, before, a), 'Propose') === 1;
-    }),
+    },
     /** A snapshot contains the state machine that the server passes. */
-    StoresTheMachine: of((a, { state }, before) => {
+    StoresTheMachine: ({ a, result: { state }, before }) => {
       if (a.type !== 'TakeSnapshot' || state.snapshot === before.snapshot) return true;
       const machine = ['condensed'];
       return own.step(c, a.i, before, { type: 'TakeSnapshot', machine }).state.snapshot?.machine === machine;
-    }),
+    },
+  });
+  return {
+    ...ofReplica,
     /** A replica knows the members of the last change that it has committed. The specification has no learners, so it cannot check them. */
     KnowsTheMembers: (a, { processes, history }) => {
       const s = at(processes, a.i);

@@ -16,12 +16,14 @@ import {
   asNames,
   type Binding,
   type BoundModel,
+  type OwedStep,
   ofPart,
   type Plain,
   type SpecStep,
   type Tla,
 } from '../../runner/index.ts';
-import { networkOf, once, renamed, strangersOf } from '../common/systems.ts';
+import { owedByServer } from '../common/by-server.ts';
+import { networkOf, once, owedIn, renamed, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { rememberingObserver } from '../system/remember.ts';
 import {
@@ -149,13 +151,13 @@ export function snapshotsStepBinding(own: Module = code): Binding<ObservedMultiP
         variables: snapshotsVariables(t, config),
         actions: { ...coreEvents(planned, specStep), TakeSnapshot: planned },
         // A replica must answer a request with a promise or a snapshot, and must install a snapshot that is ahead of its log.
-        owed: (a, to) => {
+        owed: owedByServer((a): readonly OwedStep<ObservedMultiPaxos>[] => {
           if (a.type === 'TakeSnapshot') return [once(specStep({ type: a.type, i: a.i }))];
           if (a.type !== 'Receive') return [];
           const steps = code.delivered(config, a.m).map((input) => specStep({ ...input, i: a.i }));
           const due = steps.filter(({ name }) => name !== 'Otherwise');
-          return due.map((step) => ({ ...once(step), in: { ...to, network: [a.m] } }));
-        },
+          return owedIn([a.m], ...due.map(once));
+        }),
         strangers: strangersOf(
           config.replicas,
           (to, from, { commit }): MultiPaxosMessage => ({ type: 'Snapshot', to, from, slot: commit + 1, machine: [] }),

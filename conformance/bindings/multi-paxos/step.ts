@@ -17,6 +17,7 @@ import type {
 import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../runner/index.ts';
+import { owedByServer } from '../common/by-server.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { perEvent, rememberingObserver } from '../system/remember.ts';
@@ -86,12 +87,12 @@ function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): NonNull
   const followUps = mapOf(config.replicas, (i) =>
     (['BecomeLeader', 'Commit', 'Heartbeat', 'AnswerReads'] as const).map((type) => specStep({ type, i })),
   );
-  const asked = (a: CoreEvent, to: ObservedMultiPaxos): readonly OwedStep<ObservedMultiPaxos>[] => {
+  const asked = (a: CoreEvent): readonly OwedStep<ObservedMultiPaxos>[] => {
     const { i } = a;
     switch (a.type) {
       case 'Receive':
         // The replica has received only this message, so the others are removed from the network.
-        return code.isBetweenReplicas(config, a.m) ? [owedIn({ ...to, network: [a.m] }, once(specStep({ ...code.delivery(a.m), i })))] : [];
+        return code.isBetweenReplicas(config, a.m) ? owedIn([a.m], once(specStep({ ...code.delivery(a.m), i }))) : [];
       case 'ElectionTimeout':
         return [once(specStep({ type: 'Phase1a', i }))];
       case 'HeartbeatTimeout':
@@ -104,7 +105,7 @@ function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): NonNull
         return [once(specStep(a))];
     }
   };
-  return (a, to) => [...asked(a, to), ...at(followUps, a.i)];
+  return owedByServer((a) => [...asked(a), ...at(followUps, a.i)]);
 }
 
 /** A request that is more than `MAX_GAP` slots beyond the end of the log. */

@@ -3,7 +3,7 @@
  * allowed, so without these rules, code that did nothing would pass.
  */
 import { match, P } from 'ts-pattern';
-import { at, compare, kept, mapOf, none, type Observed, type System, within } from '../../../src/core/index.ts';
+import { at, compare, kept, mapOf, mapValues, none, type Observed, type System, within } from '../../../src/core/index.ts';
 import {
   ConfigIsHeld,
   ConfigOf,
@@ -25,8 +25,8 @@ import {
   type Taken,
 } from '../../../src/pull-raft/index.ts';
 import type { OwedStep } from '../../runner/index.ts';
+import { owedByServer, propertiesByServer } from '../common/by-server.ts';
 import { once, owedIn } from '../common/systems.ts';
-import { perEvent } from '../system/remember.ts';
 import type { Code } from './binding.ts';
 import type { StepOf } from './names.ts';
 
@@ -192,17 +192,11 @@ export function runningProperties(
   own: Code,
   more: Readonly<Record<string, Rule>> = {},
 ): Readonly<Record<string, (a: PullRaftStepAction, to: Running, from: Running) => boolean>> {
-  const rules = Object.entries({ ...RULES, ...more });
-  const brokenBy = perEvent((before: RunningMember, a: MemberEvent) => {
-    const handled: Handled = { a, before, ...own.step(config, a.i, before, a) };
-    return rules.flatMap(([name, holds]) => (holds(config, handled) ? [] : [name]));
-  });
+  const handle = (a: PullRaftStepAction, _: RunningMember, before: RunningMember): Handled | undefined =>
+    a.type === 'Restart' ? undefined : { a, before, ...own.step(config, a.i, before, a) };
+  const rules = mapValues({ ...RULES, ...more }, (holds) => (handled: Handled) => holds(config, handled));
   return {
-    ...mapOf(
-      rules.map(([name]) => name),
-      (name) => (a: PullRaftStepAction, _: Running, from: Running) =>
-        a.type === 'Restart' || !brokenBy(at(from.processes, a.i), a).includes(name),
-    ),
+    ...propertiesByServer(handle, rules),
     /** A restart erases the bookkeeping that the specification lacks. */
     RestartsAfresh: (a, to) => {
       const { primary, waiting, wanted, review } = at(to.processes, a.i);
@@ -221,31 +215,29 @@ export function owedSteps(
 ): (a: PullRaftStepAction, to: Running, from: Running) => readonly Owed[] {
   const settled = mapOf(config.servers, (i) => AT_ONCE.map((type) => specStep({ type, i })));
   /** The actions that can handle a message. The receiver must take one of them. */
-  const asks = kept((m: PullRaftMessage) => {
+  const answers = kept((m: PullRaftMessage): readonly Owed[] => {
     const steps = isBetweenMembers(config, m) ? inputs(m).map((input) => specStep(actionOf(m.to, input))) : [];
-    return steps.map((step) => ({ ...step, unless: steps }));
-  });
-  const networkOf = kept((m: PullRaftMessage) => [m]);
-  const answers = (m: PullRaftMessage, to: Running): readonly Owed[] => {
     // Only this message has been delivered, so the others are hidden.
-    const alone = { ...to, network: networkOf(m) };
-    return asks(m).map((step) => owedIn(alone, step));
-  };
-  const received = (a: Extract<MemberEvent, { readonly type: 'Receive' }>, to: Running, from: Running): readonly Owed[] => {
+    return owedIn([m], ...steps.map((step) => ({ ...step, unless: steps })));
+  });
+  const received = (
+    a: Extract<MemberEvent, { readonly type: 'Receive' }>,
+    after: RunningMember,
+    before: RunningMember,
+  ): readonly Owed[] => {
     const { i, m } = a;
-    const [before, after] = [at(from.processes, i), at(to.processes, i)];
     // A member that has left the primary, for example to roll back, must choose it again.
     const hasLeft = before.syncSource === m.from && after.syncSource === undefined;
     const follows = m.type === 'PullEntriesResponse' ? hasLeft : !isPreferred(config, after.syncSource);
     return [
       specStep({ type: 'UpdateTerm', i, t: m.term }),
-      ...(waits(config, a, m, after) ? [] : answers(m, to)),
+      ...(waits(config, a, m, after) ? [] : answers(m)),
       ...(follows && isOfPrimary(m, after) ? [specStep({ type: 'ChooseSyncSource', i, j: m.from })] : []),
     ];
   };
-  const asked = (action: PullRaftStepAction, to: Running, from: Running): readonly Owed[] =>
+  const asked = (action: PullRaftStepAction, after: RunningMember, before: RunningMember): readonly Owed[] =>
     match(action)
-      .with({ type: 'Receive' }, (a) => received(a, to, from))
+      .with({ type: 'Receive' }, (a) => received(a, after, before))
       .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i }))])
       .with({ type: 'TransferLeadership' }, ({ i, j }) => [once(specStep({ type: 'StepDown', i, j }))])
       .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [specStep({ type: 'LoseQuorum', i, heard })])
@@ -253,20 +245,19 @@ export function owedSteps(
       // The properties say what these events require.
       .with({ type: P.union('HeartbeatTimeout', 'AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters') }, () => none<Owed>())
       .exhaustive();
-  return (a, to, from) => {
+  return owedByServer((a: PullRaftStepAction, after: RunningMember, before): readonly Owed[] => {
     const { i } = a;
-    const [before, after] = [at(from.processes, i), at(to.processes, i)];
     const { wanted, config: known } = after;
     const hasWantedVoters = wanted === undefined || compare(wanted.voters, known?.voters) === 0;
     const mayCommit = hasWantedVoters && (known?.term !== after.currentTerm || ConfigIsHeld(after));
     // A primary that has removed itself hands over as soon as it can.
     const isDone = wanted !== undefined && hasWantedVoters && ConfigIsHeld(after);
     return [
-      ...asked(a, to, from),
+      ...asked(a, after, before),
       ...at(settled, i),
       ...(mayCommit ? [specStep({ type: 'AdvanceCommitPoint', i })] : []),
       ...(isDone && !wanted.voters.includes(i) ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j })) : []),
-      ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap((m) => answers(m, to)),
+      ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap(answers),
     ];
-  };
+  });
 }

@@ -1,33 +1,31 @@
 /** The binding between spec/raft/RaftExtended.tla and running servers (src/raft/step.ts), with or without leases. */
 import { match } from 'ts-pattern';
-import { at, type Model, mapValues } from '../../../src/core/index.ts';
+import { type Model, mapValues, none } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, OwedStep, Refinement, Tla } from '../../runner/index.ts';
-import { once } from '../common/systems.ts';
+import { once, owedIn } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
 import { rememberingObserver } from '../system/remember.ts';
 import type { StepOf } from './binding.ts';
 import { type Elapse, withClocks } from './clocks.ts';
 import { elapseStep, extendedStepOf, extendedVariables, raftExtendedConfig, ratesOf, type Variable } from './extended.ts';
 import { extendedStepModels } from './extended-models.ts';
-import { eventRules } from './step.ts';
+import { type Dialect, eventRules } from './step.ts';
 
 type Action = code.RaftExtendedStepAction | Elapse;
 type Table = Refinement<code.ObservedRaft, Action, Variable>;
 type Owed = OwedStep<code.ObservedRaft>;
 
 /** What a server must do for an event, in addition to the duties in step.ts. */
-function moreOwed(specStep: StepOf, a: Action, to: code.ObservedRaft, from: code.ObservedRaft): readonly Owed[] {
+function moreOwed(specStep: StepOf, a: Action, after: code.RaftState, before: code.RaftState): readonly Owed[] {
   // A repeated message does not change the network, so the duty to repeat it is tested in an empty network.
-  const again = (action: Parameters<StepOf>[0]): Owed => ({ ...once(specStep(action)), in: { ...to, network: [] } });
-  const stateOf = (s: code.ObservedRaft, i: string): code.Extended => code.extendedOf(at(s.processes, i));
+  const again = (action: Parameters<StepOf>[0]): readonly Owed[] => owedIn<never>(none(), once(specStep(action)));
   return match<Action, readonly Owed[]>(a)
-    .with({ type: 'LeaseRead' }, (read) => [once(specStep(read))])
     .with({ type: 'ClientRead' }, ({ i, r }) => ['FollowerRead', 'RequestReadIndex'].map((type) => once(specStep({ type, i, r }))))
-    .with({ type: 'HeartbeatTimeout' }, ({ i }) => stateOf(to, i).asking.map((r) => again({ type: 'RequestReadIndex', i, r })))
+    .with({ type: 'HeartbeatTimeout' }, ({ i }) => code.extendedOf(after).asking.flatMap((r) => again({ type: 'RequestReadIndex', i, r })))
     .with({ type: 'Receive', m: { type: 'SnapshotChunkResponse' } }, ({ i, m: { from: j } }) =>
-      stateOf(to, i).offsets[j] === stateOf(from, i).offsets[j] ? [] : [again({ type: 'SendSnapshotChunk', i, j })],
+      code.extendedOf(after).offsets[j] === code.extendedOf(before).offsets[j] ? [] : again({ type: 'SendSnapshotChunk', i, j }),
     )
     .otherwise(() => []);
 }
@@ -38,12 +36,20 @@ function isTimed(a: Action): a is Exclude<Action, code.RaftStepAction> {
 
 function table(t: Tla, config: code.RaftModelConfig, own: typeof code): Table {
   const specStep = extendedStepOf(t);
-  const dialect = { specStep, atOnce: ['SendReadIndexes', 'AnswerFollowerReads'], replication: ['AppendRetained', 'SendSnapshotChunk'] };
+  const dialect: Dialect = {
+    specStep,
+    atOnce: ['SendReadIndexes', 'AnswerFollowerReads'],
+    replication: ['AppendRetained', 'SendSnapshotChunk'],
+    moreOwed: (a, after, before) => moreOwed(specStep, a, after, before),
+  };
   const { actions, owed, properties = {}, strangers } = eventRules(dialect, config, own);
   return {
     variables: extendedVariables(t, config),
     actions: { ...actions, LeaseRead: (a) => [specStep(a)], Elapse: elapseStep(t, config.servers) },
-    owed: (a, to, from) => [...(isTimed(a) ? [] : (owed?.(a, to, from) ?? [])), ...moreOwed(specStep, a, to, from)],
+    owed(a, to, from) {
+      if (a.type === 'LeaseRead') return [once(specStep(a))];
+      return isTimed(a) ? [] : (owed?.(a, to, from) ?? []);
+    },
     properties: mapValues(properties, (holds) => (a, to, from) => isTimed(a) || holds(a, to, from)),
     strangers,
   };

@@ -23,6 +23,7 @@ import {
 import { Committable, ConfigIndexes } from '../../../src/raft/log.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../runner/index.ts';
+import { owedByServer } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { rememberingModel } from '../system/model.ts';
@@ -133,6 +134,7 @@ export interface Dialect {
   readonly specStep: StepOf;
   readonly atOnce?: readonly string[];
   readonly replication?: readonly string[];
+  readonly moreOwed?: (a: RaftStepAction, after: RaftState, before: RaftState) => readonly Owed[];
 }
 
 /**
@@ -155,20 +157,16 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
     ...servers.map((j) => specStep({ type: 'SendTimeoutNow', i, j })),
   ]);
   const commits = mapOf(servers, (i) => specStep({ type: 'AdvanceCommitIndex', i }));
-  const heard = kept((m: Parameters<typeof delivery>[0]) => ({
-    term: specStep({ type: 'UpdateTerm', i: m.to, t: m.term }),
-    handled: once(specStep(actionOf(m.to, delivery(m)))),
-    network: [m],
-  }));
-  const received = ({ i, m }: Received, to: ObservedRaft): readonly Owed[] => {
+  // The server has received only this message, so the others must not create obligations.
+  const heard = kept((m: Parameters<typeof delivery>[0]) =>
+    owedIn<RaftMessage>([m], specStep({ type: 'UpdateTerm', i: m.to, t: m.term }), once(specStep(actionOf(m.to, delivery(m))))),
+  );
+  const received = ({ i, m }: Received, after: RaftState): readonly Owed[] => {
     if (!isBetweenServers(config, m)) return [];
-    const { state, currentTerm, nextIndex } = at(to.processes, i);
+    const { state, currentTerm, nextIndex } = after;
     const isReply = m.type === 'AppendEntriesResponse' || m.type === 'InstallSnapshotResponse';
-    const isBehind = state === 'Leader' && m.term === currentTerm && at(nextIndex, sender(m)) <= LastIndex(at(to.processes, i));
-    const { term, handled, network } = heard(m);
-    // The server has received only this message, so the others must not create obligations.
-    const alone = { ...to, network };
-    const owed = [owedIn(alone, term), owedIn(alone, handled)];
+    const isBehind = state === 'Leader' && m.term === currentTerm && at(nextIndex, sender(m)) <= LastIndex(after);
+    const owed = heard(m);
     return isReply && isBehind && !pipelining ? [...owed, ...at(at(replication, i), sender(m))] : owed;
   };
   const requested = kept((a: Exclude<RaftStepAction, Received>) =>
@@ -181,14 +179,14 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
       .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [specStep({ type: 'LoseQuorum', i, heard })])
       .otherwise(() => [once(specStep(a))]),
   );
-  return (a, to, from) => {
-    const [before, after] = [at(from.processes, a.i), at(to.processes, a.i)];
+  return owedByServer((a: RaftStepAction, after: RaftState, before): readonly Owed[] => {
     const hasNewEntries = !pipelining && after.state === 'Leader' && (before.state !== 'Leader' || LastIndex(after) > LastIndex(before));
     const coversConfig = ConfigIndexes(after).every((n) => n <= (Committable(a.i, after) ?? after.commitIndex));
     const commit = coversConfig ? [at(commits, a.i)] : [];
-    const caused = a.type === 'Receive' ? received(a, to) : requested(a);
-    return [...caused, ...commit, ...at(settled, a.i), ...(hasNewEntries ? at(toAll, a.i) : [])];
-  };
+    const caused = a.type === 'Receive' ? received(a, after) : requested(a);
+    const more = dialect.moreOwed?.(a, after, before) ?? [];
+    return [...caused, ...commit, ...at(settled, a.i), ...(hasNewEntries ? at(toAll, a.i) : []), ...more];
+  });
 }
 
 /** Everything in the binding except the variables. */

@@ -28,6 +28,8 @@ export interface OwedStep<S> extends SpecStep {
    * except the one that was received.
    */
   readonly in?: S;
+  /** Fields that replace those of that state. Unlike `in`, this lets many states share one list of steps. */
+  readonly replacing?: Partial<S>;
 }
 
 /** An input from outside the model, such as a message from an unknown server, which the code must ignore. */
@@ -76,7 +78,7 @@ export interface Refinement<S, A extends Tagged, V extends string> {
   readonly actions: { readonly [K in A['type']]: (a: ActionOf<A, K>, from: S) => readonly SpecStep[] };
   /**
    * Returns the steps that the code must not skip when it handles an action. If the code refuses the action, `to` equals `from`. This
-   * applies only to the relation `refines`, which otherwise allows the code to skip any step.
+   * applies only to the relation `refines`, which otherwise allows the code to skip any step. A frozen list is read only once.
    */
   readonly owed?: ((a: A, to: S, from: S) => readonly OwedStep<S>[]) | undefined;
   /** Named properties of state that exists only in the code. They are checked after every action, including refused ones. */

@@ -6,19 +6,9 @@
 import { none, type Tagged } from '../../../src/core/index.ts';
 import { type Sink, usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
-import type { OwedStep, SpecStep } from './binding.ts';
 import { evaluate, isSameState, StateCollector } from './collector.ts';
-import { Recent } from './recent.ts';
-import {
-  type CodeSuccessor,
-  type LeftOut,
-  type Mismatch,
-  type Pair,
-  type Sides,
-  type SpecState,
-  STUTTER,
-  type StepLabel,
-} from './sides.ts';
+import { OwedSteps } from './owed.ts';
+import { type CodeSuccessor, type Mismatch, type Pair, type Sides, type SpecState, STUTTER } from './sides.ts';
 
 /** Called for each confirmed step that satisfies the model's constraints. It is not called for stuttering steps. */
 type OnMatch<S, A> = (c: CodeSuccessor<S, A>) => void;
@@ -260,63 +250,6 @@ function distinct(states: readonly SpecState[]): readonly SpecState[] {
   return states.length < 2 ? states : [...new Map(states.map((s) => [`${s.fpA},${s.fpB}`, s])).values()];
 }
 
-/** Returns the states that the specification reaches by the steps with this label. */
-type After = (from: SpecState, label: number) => readonly SpecState[];
-
-/** Finds steps that the binding lists as `owed` and that the specification can still take after the code's action. */
-class OwedSteps<S, A extends Tagged> {
-  private readonly sides: Sides<S, A>;
-  private readonly after: After;
-  /** For each part of a state, the labels that this part alone disables. The cache answers most queries. */
-  private readonly impossible: Recent<Set<number>> = new Recent(1 << 14);
-
-  constructor(sides: Sides<S, A>, after: After) {
-    this.sides = sides;
-    this.after = after;
-  }
-
-  /** Returns the first required step that the code skipped. For a refused action, `to` equals `from`. */
-  leftOut(action: A, from: Pair<S>, to: Pair<S>, taken: readonly StepLabel[]): LeftOut<S, A> | undefined {
-    const { sides } = this;
-    // Consecutive steps are often tested in the same state, so its pair is reused.
-    let judged = to;
-    for (const owed of sides.refinement.owed?.(action, to.state, from.state) ?? []) {
-      const step = sides.owedLabel(owed);
-      if (step.label < 0 || this.isWaived(owed, taken)) continue;
-      const wanted = owed.in ?? to.state;
-      if (wanted !== judged.state) judged = wanted === to.state ? to : sides.specState(wanted, to);
-      const leads = this.leads(judged, step.label);
-      if (leads.length > 0) return { kind: 'left-out', action, taken, step, reached: to, judged, leads };
-    }
-    return undefined;
-  }
-
-  /** Returns the states that a step leads to, other than the state it starts from. */
-  private leads(judged: Pair<S>, label: number): readonly SpecState[] {
-    const decider = this.sides.deciderOf(label);
-    const part = decider === undefined ? undefined : judged.parts[decider];
-    let impossible = part && this.impossible.get(part);
-    if (impossible?.has(label) === true) return none();
-    const after = this.after(judged, label);
-    if (part !== undefined && after.length === 0) {
-      if (impossible === undefined) {
-        impossible = new Set();
-        this.impossible.set(part, impossible);
-      }
-      impossible.add(label);
-    }
-    return after.length === 0 ? after : after.filter((s) => !isSameState(s, judged));
-  }
-
-  private isWaived({ unless }: OwedStep<S>, taken: readonly StepLabel[]): boolean {
-    for (const step of unless ?? none<SpecStep>()) {
-      const { label } = this.sides.owedLabel(step);
-      for (const t of taken) if (t.label === label) return true;
-    }
-    return false;
-  }
-}
-
 /** The number of cached states. A search mostly revisits the states of the previous level. */
 const CACHE_SIZE = 1 << 15;
 
@@ -368,15 +301,18 @@ function brokenRules<S, A extends Tagged>(
 ): readonly Mismatch<S, A>[] {
   const { properties, strangers } = sides.refinement;
   if (properties === undefined && strangers === undefined) return none();
-  const found: Mismatch<S, A>[] = [];
-  for (const [rule, holds] of Object.entries(properties ?? {})) {
-    const judge = (action: A, to: Pair<S>): void => {
+  const rules = Object.entries(properties ?? {}).map(([rule, holds]) => ({ rule, holds }));
+  const found: Extract<Mismatch<S, A>, { readonly kind: 'broken' }>[] = [];
+  const judge = (action: A, to: Pair<S>): void => {
+    for (const { rule, holds } of rules) {
       const text = complaint(holds, action, to.state, from.state, 'does not hold');
       if (text !== undefined) found.push({ kind: 'broken', action, rule, text: `the code's own property ${rule} ${text}`, to });
-    };
-    for (const c of successors) judge(c.action, c);
-    for (const action of refused) judge(action, from);
-  }
+    }
+  };
+  for (const c of successors) judge(c.action, c);
+  for (const action of refused) judge(action, from);
+  const positionOf = (name: string): number => rules.findIndex(({ rule }) => rule === name);
+  found.sort((a, b) => positionOf(a.rule) - positionOf(b.rule));
   const isIgnored = (action: A, state: S): boolean => {
     const next = sides.code.next(state, action);
     return next === undefined || next === state || sides.hash.keyOf(next) === sides.hash.keyOf(state);

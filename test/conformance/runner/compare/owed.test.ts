@@ -1,5 +1,6 @@
 /** Owed steps are the specification steps that multi-step code must not skip. */
 import { describe, expect, test } from 'vitest';
+import type { OwedStep } from '../../../../conformance/runner/compare/binding.ts';
 import { divergenceText } from '../../../../conformance/runner/report/text.ts';
 import { type Ballot, ballotDivergence, ballotSpec, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
 
@@ -52,6 +53,34 @@ describe('owed steps', () => {
     });
     expect(checkBallot(washes(true))).toMatchObject({ verdict: 'identical', complete: true });
     expect(checkBallot(washes(false)).verdict).toBe('divergent');
+  });
+
+  test('`replacing` changes the state for its own step, and not for the next one', () => {
+    const washes = (...areBlank: readonly boolean[]): Plant => ({
+      owed: (steps, { n }, to) =>
+        areBlank.map((isBlank) => ({ ...steps.wash(n), ...(isBlank && { replacing: { [n]: { ...nodeOf(to, n), colour: 0 } } }) })),
+    });
+    expect(checkBallot(washes(true))).toMatchObject({ verdict: 'identical', complete: true });
+    expect(checkBallot(washes(true, false)).verdict).toBe('divergent');
+  });
+
+  test('a step of a shared, frozen list is waived only for the actions that took it', () => {
+    let list: readonly OwedStep<Ballot>[] | undefined;
+    const owed: Plant['owed'] = (steps, a) => {
+      if (a.type === 'Repaint' && a.n === 'n1') list ??= Object.freeze([{ ...steps.paint('n1'), unless: [steps.paint('n1')] }]);
+      return list ?? [];
+    };
+    expect(ballotDivergence({ owed }).omitted?.step).toBe('Paint(n1)');
+  });
+
+  test('a list that the binding changes in place is read again', () => {
+    const list: OwedStep<Ballot>[] = [];
+    const owed: Plant['owed'] = (steps, a, to) => {
+      list.length = 0;
+      if (a.type === 'Repaint' && nodeOf(to, a.n).term > 0) list.push(steps.vote(a.n));
+      return a.type === 'Repaint' && a.n === 'n1' ? list : [];
+    };
+    expect(ballotDivergence({ ...mute, owed }).omitted?.step).toBe('Vote(n1)');
   });
 
   test('a binding whose required (`owed`) steps name an unknown action is rejected', () => {

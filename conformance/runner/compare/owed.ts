@@ -1,0 +1,87 @@
+/** Finds steps that the binding lists as `owed` and that the specification can still take after the code's action. */
+import { none, type Tagged } from '../../../src/core/index.ts';
+import type { OwedStep } from './binding.ts';
+import { isSameState } from './collector.ts';
+import { Recent } from './recent.ts';
+import type { LeftOut, Pair, Sides, SpecState, StepLabel } from './sides.ts';
+
+/** Returns the states that the specification reaches by the steps with this label. */
+type After = (from: SpecState, label: number) => readonly SpecState[];
+
+/** An owed step that the model has, and that is not waived. */
+interface Due<S> {
+  readonly step: StepLabel;
+  readonly in: S | undefined;
+  readonly replacing: Partial<S> | undefined;
+  /** See `Sides.deciderOf`. */
+  readonly decider: number | undefined;
+}
+
+const CACHE_SIZE = 1 << 14;
+const KEPT_LISTS = 1 << 12;
+
+export class OwedSteps<S, A extends Tagged> {
+  private readonly sides: Sides<S, A>;
+  private readonly after: After;
+  /** For each part of a state, the labels that this part alone disables. The cache answers most queries. */
+  private readonly impossible: Recent<Set<number>> = new Recent(CACHE_SIZE);
+  private readonly lists: Recent<{ readonly taken: readonly StepLabel[]; readonly due: readonly Due<S>[] }> = new Recent(KEPT_LISTS);
+
+  constructor(sides: Sides<S, A>, after: After) {
+    this.sides = sides;
+    this.after = after;
+  }
+
+  /** Returns the first required step that the code skipped. For a refused action, `to` equals `from`. */
+  leftOut(action: A, from: Pair<S>, to: Pair<S>, taken: readonly StepLabel[]): LeftOut<S, A> | undefined {
+    const { sides } = this;
+    // Consecutive steps are often tested in the same state, so its pair is reused.
+    let judged = to;
+    let last: Due<S> | undefined;
+    for (const due of this.due(sides.refinement.owed?.(action, to.state, from.state) ?? none(), taken)) {
+      if (due.in !== last?.in || due.replacing !== last?.replacing) {
+        const state = due.in ?? to.state;
+        const wanted = due.replacing === undefined ? state : { ...state, ...due.replacing };
+        judged = wanted === to.state ? to : sides.specState(wanted, to);
+      }
+      last = due;
+      const leads = this.leads(judged, due);
+      if (leads.length > 0) return { kind: 'left-out', action, taken, step: due.step, reached: to, judged, leads };
+    }
+    return undefined;
+  }
+
+  private due(list: readonly OwedStep<S>[], taken: readonly StepLabel[]): readonly Due<S>[] {
+    const { sides } = this;
+    const known = this.lists.get(list);
+    if (known?.taken === taken) return known.due;
+    const due: Due<S>[] = [];
+    for (const owed of list) {
+      const step = sides.owedLabel(owed);
+      if (step.label >= 0 && !this.isWaived(owed, taken))
+        due.push({ step, in: owed.in, replacing: owed.replacing, decider: sides.deciderOf(step.label) });
+    }
+    if (Object.isFrozen(list)) this.lists.set(list, { taken, due });
+    return due;
+  }
+
+  /** Returns the states that a step leads to, other than the state it starts from. */
+  private leads(judged: Pair<S>, { step: { label }, decider }: Due<S>): readonly SpecState[] {
+    const part = decider === undefined ? undefined : judged.parts[decider];
+    const impossible = part && this.impossible.get(part);
+    if (impossible?.has(label) === true) return none();
+    const after = this.after(judged, label);
+    if (after.length > 0) return after.filter((s) => !isSameState(s, judged));
+    if (impossible !== undefined) impossible.add(label);
+    else if (part !== undefined) this.impossible.set(part, new Set([label]));
+    return after;
+  }
+
+  private isWaived({ unless = none() }: OwedStep<S>, taken: readonly StepLabel[]): boolean {
+    for (const step of unless) {
+      const { label } = this.sides.owedLabel(step);
+      for (const t of taken) if (t.label === label) return true;
+    }
+    return false;
+  }
+}
