@@ -1,5 +1,6 @@
 /** `lockstep check` model-checks a specification against the properties in its configuration. */
 
+import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import { type Command, Option } from 'commander';
 import { demandOf, exitCodeOf, meetsDemand, type Progress, TlaError, wantsCoverage } from '../../checker/index.ts';
@@ -24,6 +25,7 @@ import { writeItfTrace } from '../../traces/index.ts';
 import { answerDocument, answerText, engineFailed } from '../print/check.ts';
 import { expectedNote } from '../print/check-expected.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
+import { workersNote } from '../print/check-workers.ts';
 import { pageStyle } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
@@ -202,6 +204,9 @@ async function check(host: Host, spec: string, given: CheckFlags, cache: ResultC
     else if (answer.verdict === 'ok' && answer.cached !== true) entry?.keep(answer);
     // If the embedded engine fails before the search starts, that is an error of the command.
     if (own && answer.search === undefined && answer.error !== undefined) throw answer.error;
+    const choseWorkers = host.argv.some((word) => /^--workers(=|$)/.test(word));
+    const advice = own && !choseWorkers && flags.quiet !== true ? workersNote(task.question, answer, availableParallelism()) : undefined;
+    if (advice !== undefined) io.err(`${advice}\n`);
     return printAnswer(host, task, answer, flags, await explorerOf(task, answer, flags, explorer), keepShare);
   } catch (error) {
     if (error instanceof TlaError && stackOverflow(error.cause)) io.overflowed?.();
