@@ -67,7 +67,7 @@ export const INDUSTRIAL: readonly Derived[] = [
   { group: 'industrial', ...PERCOLATOR, moduleEdits: [[/^Key == .*/m, 'Key == {1, 2}']] },
   { group: 'industrial', name: 'CCF multi-node', module: `${CCF}/MCMultiNode`, edits: [set('HistoryLimit', 5)] },
   { group: 'industrial', name: 'TiKV RaftMerge', ...RAFT_MERGE, edits: [set('MaxClientRequests', 1), MAY_END] },
-  { group: 'industrial', name: 'Apache Hudi', module: HUDI, edits: [MAY_END] },
+  { group: 'industrial', name: 'Apache Hudi', module: HUDI, edits: [set('OpLimit', 3), MAY_END] },
   { group: 'industrial', name: 'MongoDB reconfig', ...RECONFIG, edits: [THREE_SERVERS, set('MaxConfigVersion', 2), MAY_END] },
   { group: 'industrial', name: 'MongoDB logless', ...LOGLESS, edits: [THREE_SERVERS, MAY_END] },
   { group: 'long', name: 'CCF single node (8 events)', module: `${CCF}/MCSingleNode`, edits: [set('HistoryLimit', 8)] },
