@@ -20,7 +20,11 @@ function backwards(rule: string, parent: string, names: string): readonly Plante
 const planted: readonly Planted[] = [
   ...backwards('order', 'conformance', 'checker support traces engines runner mutation bindings explorer clusters workflows cli'),
   ...backwards('checker', 'conformance/checker', 'common values syntax modules semantics compile vacuity reference audit causes explore'),
-  ...backwards('compiler', 'conformance/checker/compile', 'analysis runtime generator collections natives expressions actions program'),
+  ...backwards(
+    'compiler',
+    'conformance/checker/compile',
+    'analysis runtime generator passes collections natives expressions actions program',
+  ),
   ['no-circular', 'src/core/round.ts', './trip.ts'],
   ['fast-tests-need-only-node', 'test/a.test.ts', './conformance/engines/real.ts'],
   ['not-resolvable', 'conformance/runner/lost.ts', 'nowhere'],
