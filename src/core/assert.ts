@@ -18,6 +18,11 @@ export function asRecord(value: object): Readonly<Record<string, unknown>> {
   return value as Readonly<Record<string, unknown>>;
 }
 
+/** Like `asRecord`, for a value of any type. `null` and `undefined` have no properties. A primitive stays one, so do not use `in` on the result. */
+export function propertiesOf(value: unknown): Readonly<Record<string, unknown>> {
+  return asRecord(value ?? {});
+}
+
 /** Casts the object that a reader built. The reader has already checked every field of `T`. */
 export function asRead<T>(value: object): T {
   return value as T;

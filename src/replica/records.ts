@@ -1,4 +1,4 @@
-import { asRecord } from '../core/assert.ts';
+import { propertiesOf } from '../core/assert.ts';
 import { changedPlaces, read } from '../core/index.ts';
 import type { Stored } from './contract/runnable.ts';
 
@@ -58,7 +58,7 @@ export function storedOf(group: number, records: Records): Stored {
   const log = parts('log');
   if (meta === undefined)
     throw new Error(`group ${group} has records on the disk, but not its first: its term and its vote, or its ballot, are lost`);
-  const { machine, ...taken } = snapshot === undefined ? {} : asRecord(Object(json(snapshot[1], 'snapshot')));
+  const { machine, ...taken } = snapshot === undefined ? {} : propertiesOf(json(snapshot[1], 'snapshot'));
   // The log must start right after the snapshot. The protocol checks that.
   const base = Number(taken.lastIncludedIndex ?? 0);
   const first = log[0]?.[0].index ?? base + 1;
@@ -71,9 +71,10 @@ export function storedOf(group: number, records: Records): Stored {
 
 /** Whether two values give the same record. Their fields are usually identical, which saves serializing them. */
 function isSameJson(a: unknown, b: unknown): boolean {
-  const [x, y] = [asRecord(Object(a)), asRecord(Object(b))];
+  const [x, y] = [propertiesOf(a), propertiesOf(b)];
   const names = Object.keys(x);
-  const isIdentical = names.length > 0 && names.length === Object.keys(y).length && names.every((name) => name in y && x[name] === y[name]);
+  const isIdentical =
+    names.length > 0 && names.length === Object.keys(y).length && names.every((name) => Object.hasOwn(y, name) && x[name] === y[name]);
   return isIdentical || JSON.stringify(a) === JSON.stringify(b);
 }
 
@@ -87,7 +88,7 @@ export function difference(group: number, before: Stored | undefined, after: Sto
   if (before?.machine !== after.machine || !isSameJson(before?.snapshot, after.snapshot)) {
     const machine = after.machine?.map((text) => pieces.keep(text)) ?? [];
     pieces.retain(machine);
-    change('snapshot', 0, { ...asRecord(Object(after.snapshot)), machine });
+    change('snapshot', 0, { ...propertiesOf(after.snapshot), machine });
   }
   if (before?.log === after.log && before.first === after.first) return changes;
   const [old, first] = [before?.log ?? [], before?.first ?? after.first];

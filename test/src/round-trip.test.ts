@@ -6,6 +6,7 @@ import * as pullRaft from '../../src/pull-raft/index.ts';
 import * as raft from '../../src/raft/index.ts';
 import { PROTOCOLS, withProtocol } from '../../src/replica/protocols/index.ts';
 import { EncodedCluster, type Event, type Message, type Subject } from './round-trip.ts';
+import { propertiesOf } from '../../src/core/assert.ts';
 
 /** A list is an array up to 64 items, and is stored in chunks of 32 beyond that. */
 const LENGTHS = [63, 64, 65, 96, 97, 2049];
@@ -220,6 +221,6 @@ it.each(PROTOCOLS)('a %s server finds the entries to write to disk without copyi
     for (let n = 0; n < 70; n++) ({ state } = runnable.step(c, 'a', state, { type: 'ClientRequest', v: 'x' }));
     const { log } = runnable.stored(runnable.durable(state));
     expect(log.length).toBeGreaterThanOrEqual(70);
-    expect(Object.values(Object(state))).toContain(log);
+    expect(Object.values(propertiesOf(state))).toContain(log);
   });
 });

@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { asRecord } from '../../../src/core/assert.ts';
+import { propertiesOf } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
 import { foreignFiles } from '../../../src/node/server/disk/foreign-files.ts';
 import { type ProtocolName, protocolName } from '../../../src/replica/protocols/index.ts';
@@ -29,7 +29,7 @@ const FILE = 'cluster.json';
 function shapeIn(path: string): Shape {
   const text = readTextFile(join(path, FILE));
   try {
-    const { nodes, protocol, groups } = asRecord(Object(JSON.parse(text)));
+    const { nodes, protocol, groups } = propertiesOf(JSON.parse(text));
     const known = protocolName(String(protocol));
     if (Number.isInteger(nodes) && Number.isInteger(groups) && known !== undefined)
       return { nodes: Number(nodes), protocol: known, groups: Number(groups) };

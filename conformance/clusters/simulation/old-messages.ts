@@ -5,6 +5,7 @@ import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import { anyOf, type Happened } from './cluster.ts';
 import type { Node } from './servers.ts';
+import { propertiesOf } from '../../../src/core/assert.ts';
 
 /**
  * The faults `hold` and `replay`, which deliver messages when they are most likely to be misunderstood. They know no protocol, and only delay or
@@ -138,7 +139,7 @@ export class OldMessages {
     const usual = random.chance(0.6) ? back.sent.get(back.replies.get(type) ?? '') : undefined;
     const all = [...back.sent].flatMap(([other, kept]) => (other === type ? [] : [kept]));
     const candidates = usual ?? (random.chance(0.3) ? (anyOf(all, random) ?? []) : all.flat());
-    const numbers = Object.entries(Object(body)).filter(([, value]) => typeof value === 'number');
+    const numbers = Object.entries(propertiesOf(body)).filter(([, value]) => typeof value === 'number');
     const scores = candidates.map((e) => likeness(numbers, e));
     const best = Math.max(...scores);
     const chosen = anyOf(

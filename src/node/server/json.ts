@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { asRecord } from '../../core/assert.ts';
+import { asRecord, asGiven } from '../../core/assert.ts';
 import { isSortedMap, mapOf, rootOf, type SortedMap } from './sorted-map.ts';
 import { childOf, type Tree, treeOf } from './sorted-tree.ts';
 import { messageOf } from './world/errors.ts';
@@ -47,7 +47,7 @@ export function isPlain(x: object): boolean {
 }
 
 function notJson(x: unknown): NotJson {
-  const kind = typeof x === 'object' ? `an instance of ${Object(x).constructor?.name || 'a class'}` : `a ${typeof x}`;
+  const kind = typeof x === 'object' ? `an instance of ${x?.constructor?.name || 'a class'}` : `a ${typeof x}`;
   return new NotJson(`is ${x === undefined || typeof x === 'number' ? x : kind}, which JSON cannot hold`);
 }
 
@@ -248,7 +248,7 @@ function partsOf(x: object): ReadonlyMap<unknown, unknown> | undefined {
   if (ArrayBuffer.isView(x)) return undefined;
   const { get, entries } = asRecord(x);
   if (typeof get === 'function' && typeof entries === 'function') return new Map(entries.call(x));
-  if (Symbol.iterator in x) return new Map(Array.from<unknown>(Object(x)).entries());
+  if (Symbol.iterator in x) return new Map(Array.from(asGiven<Iterable<unknown>>(x)).entries());
   const fields = Object.entries(x);
   return fields.length > 0 || isPlain(x) ? new Map(fields) : undefined;
 }

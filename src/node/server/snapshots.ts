@@ -14,6 +14,7 @@ import { linesOf, partsOf, SnapshotTexts } from './snapshot-format.ts';
 import type { Replicated } from './state-machine.ts';
 import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from './world/envelope.ts';
 import type { Cancel, ChunkStore, World } from './world/world.ts';
+import { propertiesOf } from '../../core/assert.ts';
 
 /** The most characters in a chunk, unless one line is longer. */
 const MAX_CHUNK = 2 ** 20;
@@ -354,5 +355,5 @@ export class Snapshots<V, O, R> {
 
 /** Copies plain data, with another value at this path. */
 function replaced(x: unknown, [field, ...rest]: readonly string[], value: unknown): unknown {
-  return field === undefined ? value : { ...Object(x), [field]: replaced(read.peek(x, field), rest, value) };
+  return field === undefined ? value : { ...propertiesOf(x), [field]: replaced(read.peek(x, field), rest, value) };
 }

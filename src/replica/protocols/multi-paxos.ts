@@ -1,4 +1,4 @@
-import { asRecord } from '../../core/assert.ts';
+import { propertiesOf } from '../../core/assert.ts';
 import { compare, none, read, type Taken } from '../../core/index.ts';
 import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
@@ -196,7 +196,7 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
   }),
   restored: (_, { meta, snapshot, machine, first, log }) => {
     if (typeof meta !== 'object') return undefined;
-    const { lastIncludedIndex: slot = 0, ...rest } = asRecord(Object(snapshot));
+    const { lastIncludedIndex: slot = 0, ...rest } = propertiesOf(snapshot);
     const durable = decodeDurable({ ...meta, votes: log, ...(slot !== 0 && { snapshot: { slot, machine, ...rest } }) });
     return durable !== undefined && first === Base(durable) + 1 ? durable : undefined;
   },

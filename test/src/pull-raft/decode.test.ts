@@ -5,6 +5,7 @@ import { decode, type PullRaftMessage } from '../../../src/pull-raft/index.ts';
 import { paths, replaced } from '../mutations.ts';
 import { anyMessage } from './arbitrary.ts';
 import { entries, heartbeat, heartbeatAnswer, noop, position, pull, pulled, report, requestVote, stepUp, vote } from './make.ts';
+import { propertiesOf } from '../../../src/core/assert.ts';
 
 const read: PullRaftMessage = { type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index: 3 };
 const answer = pulled(2, [...entries(1, 2), noop(2)], 1, { commitPoint: position(1, 1), syncSource: 's3' });
@@ -136,7 +137,7 @@ describe('decode', () => {
     expect(of([position(1, 1)])).toBeUndefined();
     expect(of(new Map([['s1', position(1, 1)]]))).toBeUndefined();
     const strange: unknown = JSON.parse('{"__proto__":{"term":1,"index":1}}');
-    expect(Object.getPrototypeOf(Reflect.get(Object(of(strange)), 'positions'))).toBe(Object.prototype);
+    expect(Object.getPrototypeOf(propertiesOf(of(strange)).positions)).toBe(Object.prototype);
   });
 
   it('the decoder rejects a member name that is empty or not a string', () => {

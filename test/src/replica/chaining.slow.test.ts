@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 import { at, mapOf } from '../../../src/core/index.ts';
 import { createRawNode } from '../../../src/replica/index.ts';
 import { Cluster, validated } from './cluster.ts';
+import { asGiven } from '../../../src/core/assert.ts';
+import { protocolFields } from './bodies.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const CHAIN = { c: ['b'], d: ['c', 'b'], e: ['d'] };
@@ -49,7 +51,7 @@ it('when four secondaries are configured to replicate in a chain, the primary se
   expect(sources()).toBe('abcd');
   const served = new Set<string>();
   cluster.passes = ({ from, to, body }) => {
-    if (from === 'a' && Object(body).m.type === 'PullEntriesResponse') served.add(to);
+    if (from === 'a' && protocolFields(body).type === 'PullEntriesResponse') served.add(to);
     return true;
   };
   write(20);
@@ -135,6 +137,6 @@ it.each([
 ] as const)(
   'creating a replica throws if its list of peers to pull from is malformed, or its protocol does not pull (%s, `syncFrom: %j`)',
   (protocol, names, message) => {
-    expect(() => createRawNode({ name: 'a', members: NAMES, protocol, syncFrom: Object(names) })).toThrow(message);
+    expect(() => createRawNode({ name: 'a', members: NAMES, protocol, syncFrom: asGiven(names) })).toThrow(message);
   },
 );

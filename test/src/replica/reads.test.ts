@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { createRawNode, type Message, PROTOCOLS, type ProtocolName } from '../../../src/replica/index.ts';
 import { Cluster, type Machine } from './cluster.ts';
+import { protocolFields } from './bodies.ts';
 
-const typeOf = ({ body }: Message): string => Object(body).m?.type;
+const typeOf = ({ body }: Message): string => String(protocolFields(body).type);
 
 function started(protocol: ProtocolName, followerReads = true) {
   const cluster = new Cluster(protocol, 1, followerReads);

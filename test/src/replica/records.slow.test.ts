@@ -39,7 +39,7 @@ function stored({ meta, base, machine, log }: Durable): Stored {
 
 function restored(disk: Records): Durable {
   const { meta, first, machine = [], log } = storedOf(0, disk);
-  return { meta: Object(meta).term, base: first - 1, machine, log: items(log).map(String) };
+  return { meta: (meta as { term: number }).term, base: first - 1, machine, log: items(log).map(String) };
 }
 
 function changed(disk: Records, changes: readonly Change[]): Records {

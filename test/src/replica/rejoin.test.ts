@@ -3,11 +3,12 @@ import { describe, expect, it } from 'vitest';
 import type { Message, ProtocolName } from '../../../src/replica/index.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
 import { Cluster, validated } from './cluster.ts';
+import { protocolFields } from './bodies.ts';
 
 const VALUES = ['x', 'y', 'z'];
 
 function typeOf({ body }: Message): unknown {
-  return Object(body).m?.type;
+  return protocolFields(body).type;
 }
 
 /** A cluster without snapshots, which would hide a leader that never resends entries. `j` has acknowledged all values, and was then removed. */

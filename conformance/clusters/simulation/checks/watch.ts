@@ -1,4 +1,4 @@
-import { asRecord } from '../../../../src/core/assert.ts';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 import { compare, read } from '../../../../src/core/index.ts';
 import type { Stored, View } from '../../../../src/replica/contract/runnable.ts';
 import { electors } from '../../../../src/replica/elections.ts';
@@ -72,7 +72,7 @@ interface Seen {
 }
 
 function votedFor({ meta }: Stored): unknown {
-  return asRecord(Object(meta)).votedFor;
+  return propertiesOf(meta).votedFor;
 }
 
 export class Watch {
@@ -374,7 +374,7 @@ export class Watch {
 }
 
 function ofTerm(x: unknown): { readonly term: number; readonly content: unknown } {
-  return { term: Number(asRecord(Object(x)).term), content: x };
+  return { term: Number(propertiesOf(x).term), content: x };
 }
 
 /** The properties that are checked for each protocol. */
@@ -430,7 +430,7 @@ export const PROPERTIES: Readonly<Record<ProtocolName, Properties>> = {
     termGrows: 'MonotonicMaxBal',
     commitGrows: 'MonotonicCommit',
     entry: (x) => {
-      const { bal, val } = asRecord(Object(x));
+      const { bal, val } = propertiesOf(x);
       return { term: Number(bal), content: val };
     },
     voters: (x) => {

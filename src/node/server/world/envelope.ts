@@ -1,5 +1,5 @@
 import type { LoggedRequest, ReadRequest, Reply } from '../../../client/index.ts';
-import { asRecord } from '../../../core/assert.ts';
+import { propertiesOf } from '../../../core/assert.ts';
 
 /** The envelopes that servers exchange: protocol messages, and client requests with their replies. */
 
@@ -100,16 +100,16 @@ const isIndex = (x: unknown): x is number => Number.isSafeInteger(x) && Number(x
 
 const isPairOrAbsent = (x: unknown): boolean => x === undefined || (Array.isArray(x) && isIndex(x[0]) && isIndex(x[1]));
 
-function isRequest(x: object): x is LoggedRequest<unknown> | ReadRequest<unknown> {
-  const { type, client, session, serial, lowest, op } = asRecord(x);
+function isRequest(x: unknown): x is LoggedRequest<unknown> | ReadRequest<unknown> {
+  const { type, client, session, serial, lowest, op } = propertiesOf(x);
   if (typeof client !== 'string') return false;
   if (type === 'RegisterRequest') return true;
   if (!isIndex(serial) || op === undefined) return false;
   return type === 'ReadRequest' || (type === 'CommandRequest' && isIndex(session) && isIndex(lowest));
 }
 
-function isReply(x: object): x is Reply<unknown> {
-  const { type, client, session, serial, response } = asRecord(x);
+function isReply(x: unknown): x is Reply<unknown> {
+  const { type, client, session, serial, response } = propertiesOf(x);
   if (typeof client !== 'string') return false;
   if (type === 'Answer') return isIndex(serial) && response !== undefined;
   return (type === 'RegisterReply' || type === 'SessionExpired') && isIndex(session);
@@ -121,8 +121,7 @@ function isRefusal({ client, leader, removed, deaf }: Readonly<Record<string, un
 }
 
 function isEnvelope(x: unknown): x is Envelope {
-  if (typeof x !== 'object' || x === null) return false;
-  const { kind, group, m, request, reply, failure, formats, stamp, names, name, data } = asRecord(x);
+  const { kind, group, m, request, reply, failure, formats, stamp, names, name, data } = propertiesOf(x);
   if (!isIndex(group)) return false;
   if (!isPairOrAbsent(formats) || !isPairOrAbsent(stamp)) return false;
   switch (kind) {
@@ -134,11 +133,11 @@ function isEnvelope(x: unknown): x is Envelope {
     case 'chunk':
       return typeof name === 'string' && typeof data === 'string';
     case 'request':
-      return isRequest(Object(request));
+      return isRequest(request);
     case 'reply':
-      return isReply(Object(reply)) && (failure === undefined || typeof failure === 'string');
+      return isReply(reply) && (failure === undefined || typeof failure === 'string');
     case 'refusal':
-      return isRefusal(asRecord(x));
+      return isRefusal(propertiesOf(x));
     default:
       return false;
   }

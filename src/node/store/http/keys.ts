@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { match, P } from 'ts-pattern';
-import { asRecord } from '../../../core/assert.ts';
+import { propertiesOf } from '../../../core/assert.ts';
 import type { Result, Server } from '../../server/server.ts';
 import { bytesIn } from '../backup/backup.ts';
 import { type KvResponse, refusalOf, type StoreOp } from '../kv/operations.ts';
@@ -29,7 +29,7 @@ const MAX_SECONDS = 31_536_000_000;
 
 /** Parses the body of a PUT, such as `{"value": "a", "when": "absent", "seconds": 60}`. `"expected"` gives the required old value, or `null` for none. */
 export function putOf(key: string, body: unknown): StoreOp {
-  const fields = asRecord(Object(body));
+  const fields = propertiesOf(body);
   const unknown = Object.keys(fields).find((name) => !['value', 'base64', 'when', 'expected', 'seconds'].includes(name));
   if (unknown !== undefined) throw new HttpError(400, 'bad-body', `the body has no field ${JSON.stringify(unknown)}`);
   const { when, expected, seconds } = fields;

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
-import { asRecord } from '../../../core/assert.ts';
+import { propertiesOf } from '../../../core/assert.ts';
 import type { NewVoters } from '../../../replica/contract/runnable.ts';
 import type { Cutting } from '../../server/create-server.ts';
 import type { Result, Server, Change as Wanted } from '../../server/server.ts';
@@ -21,7 +21,7 @@ const CHANGES: Readonly<Record<string, (Wanted | NewVoters)['type']>> = {
 
 /** `{"change": "add-learner", "server": "n4", "group": 0}`, or `{"change": "change-voters", "servers": ["n1", "n4"]}` */
 export function membershipIn(body: unknown): (Wanted | NewVoters)['type'] {
-  const { change } = asRecord(Object(body));
+  const { change } = propertiesOf(body);
   const type = typeof change === 'string' && Object.hasOwn(CHANGES, change) ? CHANGES[change] : undefined;
   if (type === undefined) throw new HttpError(400, 'bad-body', `"change" is one of ${Object.keys(CHANGES).join(', ')}`);
   return type;
@@ -29,7 +29,7 @@ export function membershipIn(body: unknown): (Wanted | NewVoters)['type'] {
 
 /** @throws HttpError if the body does not name the servers */
 function wantedIn(type: (Wanted | NewVoters)['type'], body: unknown): Wanted | NewVoters {
-  const { server: j, servers: voters } = asRecord(Object(body));
+  const { server: j, servers: voters } = propertiesOf(body);
   if (type === 'ChangeVoters') {
     if (!Array.isArray(voters) || !voters.every((name) => typeof name === 'string'))
       throw new HttpError(400, 'bad-body', '"servers" must list the names of the new voters');
@@ -46,7 +46,7 @@ const AGAIN = 5;
 
 /** Requests a change, and retries for up to `wait` seconds. An accepted change is not committed yet, which `/status` shows later. */
 export async function change(server: Server<unknown, unknown>, type: (Wanted | NewVoters)['type'], body: unknown): Promise<Answer> {
-  const { group = 0, wait = 0, force = false } = asRecord(Object(body));
+  const { group = 0, wait = 0, force = false } = propertiesOf(body);
   if (typeof force !== 'boolean') throw new HttpError(400, 'bad-body', '"force" must be true or false');
   const wanted = { ...wantedIn(type, body), ...(force && { force }) };
   const known = server.status().groups.length;

@@ -1,4 +1,4 @@
-import { asRecord } from '../../../core/assert.ts';
+import { propertiesOf } from '../../../core/assert.ts';
 import { parsed } from '../../../replica/records.ts';
 import { NO_INTEGER } from '../parsing/numbers.ts';
 import { keysIn, MAX_ANSWER } from './commands/call.ts';
@@ -229,7 +229,7 @@ function several<T>(x: unknown, element: (x: unknown) => T | undefined): readonl
 }
 
 function decodeKeyOp(x: unknown): KeyOp | undefined {
-  const { type, key, value, when, by, expected, old } = asRecord(Object(x));
+  const { type, key, value, when, by, expected, old } = propertiesOf(x);
   if (typeof key !== 'string') return undefined;
   switch (type) {
     case 'get':
@@ -259,7 +259,7 @@ function decodeSeveral<T extends string, O>(
   wanted: T,
   element: (x: unknown) => O | undefined,
 ): { readonly type: T; readonly ops: readonly O[] } | undefined {
-  const { type, ops } = asRecord(Object(x));
+  const { type, ops } = propertiesOf(x);
   const found = type === wanted ? several(ops, element) : undefined;
   return found && { type: wanted, ops: found };
 }
@@ -273,7 +273,7 @@ export function decode(x: unknown): KvOp | undefined {
 }
 
 function decodeOneResponse(x: unknown): KeyResponse | undefined {
-  const { type, value, changed, message } = asRecord(Object(x));
+  const { type, value, changed, message } = propertiesOf(x);
   switch (type) {
     case 'value':
       return typeof value === 'string' || value === null ? { type, value } : undefined;
@@ -289,21 +289,21 @@ function decodeOneResponse(x: unknown): KeyResponse | undefined {
 }
 
 function decodeUnitResponse(x: unknown): KeyResponse | TransactionResponse | undefined {
-  const { type, responses } = asRecord(Object(x));
+  const { type, responses } = propertiesOf(x);
   if (type !== 'transaction') return decodeOneResponse(x);
   const found = several(responses, decodeOneResponse);
   return found && { type, responses: found };
 }
 
 export function decodeResponse(x: unknown): KvResponse | undefined {
-  const { type, responses } = asRecord(Object(x));
+  const { type, responses } = propertiesOf(x);
   if (type !== 'pipeline') return decodeUnitResponse(x);
   const found = several(responses, decodeUnitResponse);
   return found && { type, responses: found };
 }
 
 function decodeDue(x: unknown): Due | undefined {
-  const { after, at } = asRecord(Object(x));
+  const { after, at } = propertiesOf(x);
   if (Number.isSafeInteger(after) && at === undefined) return { after: Number(after) };
   return Number.isSafeInteger(at) && after === undefined ? { at: Number(at) } : undefined;
 }
@@ -321,10 +321,10 @@ function decodeCall(type: CallOp['type'], key: string, { words, seed, now }: Rea
 }
 
 function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
-  const { type, key, due, when, as, old } = asRecord(Object(x));
+  const { type, key, due, when, as, old } = propertiesOf(x);
   switch (type) {
     case 'put': {
-      const set = decodeKeyOp({ ...asRecord(Object(x)), type: 'set' });
+      const set = decodeKeyOp({ ...propertiesOf(x), type: 'set' });
       const found = due === 'kept' ? due : decodeDue(due);
       return set?.type === 'set' && found !== undefined ? { ...set, type, due: found } : undefined;
     }
@@ -336,7 +336,7 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
       return { type, key, due: found, ...(when !== undefined && { when: conditions }), ...(old && { old }) };
     }
     case 'write': {
-      const { value, at } = asRecord(Object(x));
+      const { value, at } = propertiesOf(x);
       if (typeof key !== 'string' || typeof value !== 'string') return undefined;
       if (at === undefined) return { type, key, value };
       return typeof at === 'number' && Number.isSafeInteger(at) && at >= 0 && at <= MAX_VALUE ? { type, key, value, at } : undefined;
@@ -349,16 +349,16 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
     case 'time':
       return typeof key === 'string' ? { type, key } : undefined;
     case 'scan': {
-      const { from, count, match, kind } = asRecord(Object(x));
+      const { from, count, match, kind } = propertiesOf(x);
       if (typeof key !== 'string' || typeof from !== 'number' || typeof count !== 'number') return undefined;
       if (!isTextOrNothing(match) || !isTextOrNothing(kind)) return undefined;
       return { type, key, from, count, ...(match !== undefined && { match }), ...(kind !== undefined && { kind }) };
     }
     case 'ask':
     case 'call':
-      return typeof key === 'string' ? decodeCall(type, key, asRecord(Object(x))) : undefined;
+      return typeof key === 'string' ? decodeCall(type, key, propertiesOf(x)) : undefined;
     case 'fill': {
-      const part = decodePart(asRecord(Object(x)).part);
+      const part = decodePart(propertiesOf(x).part);
       if (typeof key !== 'string' || part === undefined || (due !== undefined && typeof due !== 'number')) return undefined;
       return { type, key, part, ...(due !== undefined && { due }) };
     }
@@ -368,14 +368,14 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
 }
 
 function decodeExpected(x: unknown): Expected | undefined {
-  const { key, mark } = asRecord(Object(x));
+  const { key, mark } = propertiesOf(x);
   return typeof key === 'string' && (typeof mark === 'string' || mark === null) ? { key, mark } : undefined;
 }
 
 function decodeStoreUnit(x: unknown): StoreKeyOp | StoreTransaction | undefined {
   const conditional = decodeSeveral(x, 'conditional', decodeStoreKeyOp);
   if (conditional === undefined) return decodeSeveral(x, 'transaction', decodeStoreKeyOp) ?? decodeStoreKeyOp(x);
-  const expected = several(asRecord(Object(x)).expected, decodeExpected);
+  const expected = several(propertiesOf(x).expected, decodeExpected);
   return expected && { ...conditional, expected };
 }
 
@@ -385,7 +385,7 @@ export function decodeStoreOp(x: unknown): StoreOp | undefined {
 
 /** Parses the response to a `scan`. */
 export function decodeScan(text: string): Scan | undefined {
-  const { keys, next } = asRecord(Object(parsed(text)));
+  const { keys, next } = propertiesOf(parsed(text));
   const found = Array.isArray(keys) ? keys.filter((key) => typeof key === 'string') : undefined;
   return found !== undefined && (next === null || typeof next === 'number') ? { keys: found, next } : undefined;
 }

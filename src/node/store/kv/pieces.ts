@@ -1,4 +1,4 @@
-import { asRecord } from '../../../core/assert.ts';
+import { propertiesOf } from '../../../core/assert.ts';
 import type { Loader } from '../../server/application.ts';
 import { decodePart, partsOf, withPart } from './commands/serialize.ts';
 import { StoreBuilder } from './data/builder.ts';
@@ -102,7 +102,7 @@ class StoreLoader implements Loader<Store> {
 
   add(piece: unknown): boolean {
     if (Array.isArray(piece)) return this.addStrings(piece, 2);
-    const fields = asRecord(Object(piece));
+    const fields = propertiesOf(piece);
     if (Array.isArray(fields.due)) return this.addStrings(fields.due, 3);
     if (Array.isArray(fields.pages)) return this.addPages(fields.pages);
     if (typeof fields.revisions !== 'number') return this.addPart(fields);

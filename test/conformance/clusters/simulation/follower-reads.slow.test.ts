@@ -2,11 +2,12 @@ import { expect, it } from 'vitest';
 import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
 import { SAMPLE_MACHINES } from '../../../../conformance/clusters/simulation/user-machine.ts';
 import { CRASHES, search } from './search.ts';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 
 const ignoresReadIndex: Plant = {
   protocol: (runnable) => ({
     ...runnable,
-    decode: (m) => runnable.decode(Object(m).type === 'ReadIndexResponse' ? { ...Object(m), index: 0 } : m),
+    decode: (m) => runnable.decode(propertiesOf(m).type === 'ReadIndexResponse' ? { ...propertiesOf(m), index: 0 } : m),
   }),
 };
 

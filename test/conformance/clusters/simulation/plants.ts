@@ -2,6 +2,7 @@
 import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
 import { readGreeting } from '../../../../src/node/server/rollback/greeting.ts';
 import type { Envelope } from '../../../../src/node/server/world/envelope.ts';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 
 /** The disk reports a write before it is durable, so a crash can undo changes that were already acknowledged. */
 export const earlyRelease: Plant = {
@@ -160,9 +161,9 @@ export const confirmsOldRounds: Plant = {
     config: (...settings) => ({ ...runnable.config(...settings), distinctRounds: false }),
     step: (c, self, state, event) => {
       const result = runnable.step(c, self, state, event);
-      const { type, round } = Object(event.type === 'Receive' && event.m);
+      const { type, round } = propertiesOf(event.type === 'Receive' && event.m);
       if (type !== 'HeartbeatRequest') return result;
-      return { ...result, send: result.send.map((m) => (Object(m).type === 'HeartbeatResponse' ? { ...m, round } : m)) };
+      return { ...result, send: result.send.map((m) => (propertiesOf(m).type === 'HeartbeatResponse' ? { ...m, round } : m)) };
     },
   }),
 };
@@ -173,7 +174,7 @@ export const countsOld = (type: string, field: 'term' | 'bal'): Plant => ({
     ...runnable,
     step: (c, self, state, event) => {
       const { term } = runnable.view(c, self, state);
-      const isOld = event.type === 'Receive' && Object(event.m).type === type && Object(event.m)[field] < term;
+      const isOld = event.type === 'Receive' && propertiesOf(event.m).type === type && Number(propertiesOf(event.m)[field]) < term;
       return runnable.step(c, self, state, isOld ? { ...event, m: { ...event.m, [field]: term } } : event);
     },
   }),

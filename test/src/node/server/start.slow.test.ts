@@ -157,8 +157,10 @@ describe('starting a server', () => {
       await servers[2]?.stop();
       await write(100);
       const commit = statusOf(0)?.commit ?? 0;
+      const hasCaughtUp = (name: string): boolean => (servers[0]?.server.control.reports.of(name)?.groups[0]?.commit ?? 0) >= commit;
+      loads = 0;
       // The first load lasts until the leader's snapshot has arrived, and the second until the start has ended.
-      [loads, isSlow] = [0, () => loads > 0 || (servers[0]?.server.control.reports.of('n3')?.groups[0]?.commit ?? 0) < commit];
+      isSlow = () => loads > 0 || !hasCaughtUp('n3');
       servers[2] = await begin('n3');
       isSlow = () => false;
       expect(loads).toBe(1);

@@ -5,6 +5,7 @@ import { expect } from 'vitest';
 import type { ProtocolName } from '../../../../src/node/library/index.ts';
 import { directly } from './patch.ts';
 import type { Process, System } from './processes.ts';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 
 /** A running server whose state is a collection of items. */
 export interface Service {
@@ -129,7 +130,7 @@ export abstract class Cluster<S extends Service> {
       await this.use(name, (service) => service.write(item));
       this.acknowledged.push(item);
     } catch (error) {
-      if (Object(error).mayHaveApplied === false) this.refused.push(item);
+      if (propertiesOf(error).mayHaveApplied === false) this.refused.push(item);
       throw error;
     }
   }

@@ -7,6 +7,7 @@ import { LogDisk } from '../../../../src/node/server/disk/log-disk.ts';
 import { BLOCK } from '../../../../src/node/server/disk/records.ts';
 import { type Call, directly, invoke, patch } from './patch.ts';
 import { type Process, systemError } from './processes.ts';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 
 /** The milliseconds of an asynchronous call. */
 const LATENCY = 0.1;
@@ -42,7 +43,7 @@ function perform(owner: Process, name: string, args: readonly unknown[]): unknow
   if (fails) throw Object.assign(systemError('EIO', name), typeof target === 'string' && { path: target });
   if (name === 'open') return open(owner, String(target), data);
   if (['close', 'fsync', 'fdatasync'].includes(name)) return undefined;
-  const unsynced = args.map((arg) => (read.peek(arg, 'flush') === true ? { ...Object(arg), flush: false } : arg));
+  const unsynced = args.map((arg) => (read.peek(arg, 'flush') === true ? { ...propertiesOf(arg), flush: false } : arg));
   return invoke(Reflect.get(fs, `${name}Sync`), unsynced);
 }
 
@@ -71,7 +72,7 @@ async function promised(owner: Process, name: string, args: readonly unknown[]):
 /** Stands in for the program flock, which takes longer to start than a whole server. */
 function flock({ owner, args: [program, flags, options] }: Call): object {
   if (program !== 'flock' || owner.fails('file', 'flock')) return { status: null };
-  const fd = Number(Object(options).stdio[3]);
+  const fd = Number((options as { stdio: unknown[] }).stdio[3]);
   const { ino } = directly(() => fs.fstatSync(fd));
   if ([...locks.values()].includes(ino)) return { status: 1 };
   if (String(flags).includes('-x')) locks.set(fd, ino);
@@ -91,7 +92,7 @@ export function patchFiles(): void {
   // Short logs are quick to create and to read, and fill up within a test.
   for (const name of ['begin', 'read'])
     patch(LogDisk.prototype, name, ({ self, real }) => {
-      Object.assign(Object(self), { leastSize: 32 * BLOCK });
+      Object.assign(self as LogDisk, { leastSize: 32 * BLOCK });
       return real();
     });
 }

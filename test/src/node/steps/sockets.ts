@@ -5,6 +5,7 @@ import net from 'node:net';
 import { Duplex } from 'node:stream';
 import { type Call, directly, invoke, patch } from './patch.ts';
 import { type Process, systemError } from './processes.ts';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 
 /** In milliseconds. */
 const LATENCY = 0.5;
@@ -61,7 +62,7 @@ class Socket extends Duplex {
 }
 
 function placeOf(address: unknown): unknown {
-  const { path, port = address } = Object(address);
+  const { path, port = address } = propertiesOf(address);
   return path ?? Number(port);
 }
 

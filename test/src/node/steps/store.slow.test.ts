@@ -9,6 +9,7 @@ import type { KvOp, KvResponse } from '../../../../src/node/store/kv/operations.
 import { startNode } from '../../../../src/node/store/start-node.ts';
 import { addressesOf, Cluster, type Hooks, portOf, type Service, TIMING } from './cluster.ts';
 import { failEveryStep } from './fail-every-step.ts';
+import { asGiven, propertiesOf } from '../../../../src/core/assert.ts';
 
 /** More keys than any operation writes. */
 const KEYS = Array.from({ length: 8 }, (_, n) => `item ${n + 1}`);
@@ -55,7 +56,8 @@ class Nodes extends Cluster<Service> {
       if (result.type !== 'done') throw new Error(result.message);
       return result.response;
     };
-    const valueOfKey = async (key: string): Promise<string | []> => Object(await submit({ type: 'get', key })).value ?? [];
+    const valueOfKey = async (key: string): Promise<string | []> =>
+      asGiven<string | null>(propertiesOf(await submit({ type: 'get', key })).value) ?? [];
     return {
       write: (key) => submit({ type: 'set', key, value: key }),
       read: async () => (await Promise.all(KEYS.map(valueOfKey))).flat(),

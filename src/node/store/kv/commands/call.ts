@@ -1,6 +1,7 @@
 import { parsed } from '../../../../replica/records.ts';
 import { integerOf, NO_INTEGER } from '../../parsing/numbers.ts';
 import { type Keys, Refusal } from './keys.ts';
+import { propertiesOf } from '../../../../core/assert.ts';
 
 /** The types and helpers for commands on structures. */
 
@@ -36,7 +37,7 @@ export function decodeSaid(text: string): Said | undefined {
 function isSaid(x: unknown): x is Said {
   if (x === null || typeof x === 'string' || typeof x === 'number') return true;
   if (Array.isArray(x)) return x.every(isSaid);
-  const [[name, value] = [], ...more] = Object.entries(Object(x));
+  const [[name, value] = [], ...more] = Object.entries(propertiesOf(x));
   if (more.length > 0) return false;
   if (name === 'ok' || name === 'double') return typeof value === 'string';
   if (name === 'none') return value === 'list';

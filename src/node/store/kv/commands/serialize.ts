@@ -1,4 +1,4 @@
-import { asRecord } from '../../../../core/assert.ts';
+import { propertiesOf } from '../../../../core/assert.ts';
 import { countOf, entriesOf, hashOf, withEntries } from '../data/hash-table.ts';
 import type { Entry } from '../data/page.ts';
 import { concat, itemAt, itemsOf, lengthOf, type Sequence, sequenceOf, slice } from '../data/sequence.ts';
@@ -186,7 +186,7 @@ const isType = (x: unknown): x is StructureType => isText(x) && Object.hasOwn(FO
 
 /** Validates untrusted data as a part. Its items are validated when they are added. */
 export function decodePart(x: unknown): Part | undefined {
-  const { type, from, items, head } = asRecord(Object(x));
+  const { type, from, items, head } = propertiesOf(x);
   if (!isType(type) || !isCount(from) || !Array.isArray(items)) return undefined;
   return { type, from, items, ...(head !== undefined && { head }) };
 }
@@ -242,7 +242,7 @@ function pendingIn(x: unknown, consumer: string): Pending | undefined {
 
 /** Adds an untrusted group or consumer item to a stream. Returns `undefined` if it is invalid. */
 function withGroupItem(stream: Stream, x: unknown): Stream | undefined {
-  const { group: name, last, read, consumer, seen: time, pending } = asRecord(Object(x));
+  const { group: name, last, read, consumer, seen: time, pending } = propertiesOf(x);
   if (typeof name !== 'string') return undefined;
   const before = groupOf(stream, name);
   if (consumer === undefined) {

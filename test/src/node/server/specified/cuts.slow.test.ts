@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { type CutParts, Cuts } from '../../../../../src/node/server/consistent-cuts.ts';
+import { asGiven } from '../../../../../src/core/assert.ts';
 
 type Action =
   | { readonly type: 'Take' }
@@ -29,7 +30,7 @@ class StubGroup {
   parts(leader: string, isAlone: boolean): CutParts<number>['groups'][number] {
     let isRound = true;
     return {
-      status: () => Object({ leader }),
+      status: () => asGiven({ leader }),
       hold: (milliseconds) => {
         isRound = isAlone || milliseconds > 0;
       },
@@ -90,7 +91,7 @@ class TwoServers {
 
   variables() {
     const { groups } = this;
-    const answers = (round: unknown): number[] => groups.map((_, n) => Object(round).places?.[n] ?? -1);
+    const answers = (round: unknown): number[] => groups.map((_, n) => (round as { places: number[] } | undefined)?.places[n] ?? -1);
     return {
       committed: groups.map(({ committed }) => committed),
       applied: groups.map(({ applied }) => applied),

@@ -10,6 +10,8 @@ import type { Key } from '../../../../../src/replica/records.ts';
 import { openReplica, type Replica } from '../../../../../src/replica/replica.ts';
 import { SEED } from '../../../../seed.ts';
 import { expectValid, type Line } from './validate.ts';
+import { asGiven } from '../../../../../src/core/assert.ts';
+import { protocolFields } from '../../../replica/bodies.ts';
 
 const STEPS = 800;
 const NAMES = ['n1', 'n2'];
@@ -26,12 +28,12 @@ class Host {
   private readonly disk: Map<string, readonly [Key, string]> = new Map();
 
   constructor(self: string, { Election: election, Drift: clockDrift }: Constants) {
-    this.settings = Object({ self, members: NAMES, servers: NAMES, heartbeat: 1, election, leaseReads: true, clockDrift });
+    this.settings = asGiven({ self, members: NAMES, servers: NAMES, heartbeat: 1, election, leaseReads: true, clockDrift });
     this.loop = this.start();
   }
 
   get state(): RaftState {
-    return Object(this.replica).state;
+    return asGiven<{ readonly state: RaftState }>(this.replica).state;
   }
 
   start(): Loop<number> {
@@ -52,7 +54,7 @@ class Host {
 
   /** Whether a message of this round is on its way here. */
   awaits(round: number): boolean {
-    return this.inbox.some(({ body }) => Object(body).m?.round === round);
+    return this.inbox.some(({ body }) => protocolFields(body).round === round);
   }
 }
 

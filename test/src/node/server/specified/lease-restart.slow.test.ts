@@ -9,6 +9,8 @@ import { storedPromise } from '../../../../../src/replica/promises.ts';
 import { raft } from '../../../../../src/replica/protocols/raft.ts';
 import type { Key } from '../../../../../src/replica/records.ts';
 import { openReplica } from '../../../../../src/replica/replica.ts';
+import { asGiven } from '../../../../../src/core/assert.ts';
+import { protocolFields } from '../../../replica/bodies.ts';
 
 const NAMES = ['n1', 'n2'];
 const LONGEST = 3;
@@ -38,7 +40,7 @@ class Voter {
     const { write, sendAfterWrite } = this.loop.ready();
     for (const { key, value = '' } of write) this.disk.set(JSON.stringify(key), [key, value]);
     this.loop.advance();
-    this.voted = sendAfterWrite.some(({ body }) => Object(body).m?.voteGranted === true);
+    this.voted = sendAfterWrite.some(({ body }) => protocolFields(body).voteGranted === true);
   }
 
   variables(): object {
@@ -51,7 +53,7 @@ class Voter {
 
   private open(): Loop<never> {
     const own = this.length === 0 ? { election: 1 } : { election: this.length, leaseReads: true };
-    const settings: Settings = Object({ self: 'n1', members: NAMES, servers: NAMES, heartbeat: 1, ...own });
+    const settings: Settings = asGiven({ self: 'n1', members: NAMES, servers: NAMES, heartbeat: 1, ...own });
     const [config, records] = [configFor(raft, settings), [...this.disk.values()]];
     const replica = openReplica({ ...settings, runnable: raft, group: 0, acceptsUnlisted: false, config, records, tracer: undefined });
     return new Loop(replica, settings, { now: () => this.now, random: () => 0 });

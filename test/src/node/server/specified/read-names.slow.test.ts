@@ -6,6 +6,7 @@ import { read } from '../../../../../src/core/index.ts';
 import { withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { createRawNode, type RawNode } from '../../../../../src/replica/raw-node.ts';
 import { type TestCluster, threeServers } from '../../cluster.ts';
+import { propertiesOf } from '../../../../../src/core/assert.ts';
 
 const members = ['n1', 'n2'];
 const HEARTBEATS = {
@@ -59,7 +60,7 @@ abstract class Follower {
   }
 
   protected sent(body: unknown): void {
-    const m = Object(read.peek(body, 'm'));
+    const m = propertiesOf(read.peek(body, 'm'));
     if (m.type === 'ReadIndexRequest') this.requests.set(`${this.start} ${m.read}`, m);
   }
 

@@ -6,6 +6,7 @@ import { encodeBatch, encodeEntry } from '../../../../../src/node/server/batch.t
 import { replay } from '../../../../../src/node/server/salvage.ts';
 import { replicated } from '../../../../../src/node/server/state-machine.ts';
 import { runAll } from '../../../../../src/node/server/world/steps.ts';
+import { asGiven } from '../../../../../src/core/assert.ts';
 
 const [GAP, REGISTER] = [-1, 0];
 
@@ -37,7 +38,7 @@ function valueFor(entry: number): string | undefined {
 function restored({ log, commit, MayHaveGaps }: Survivor): readonly number[] {
   const machine = replicated(app, 1000);
   const replica = { view: () => ({ commit, last: log.length }), value: (index: number) => valueFor(log[index - 1] ?? GAP) };
-  runAll(replay(Object(replica), machine, MayHaveGaps));
+  runAll(replay(asGiven(replica), machine, MayHaveGaps));
   return machine.value();
 }
 

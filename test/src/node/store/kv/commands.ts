@@ -1,5 +1,6 @@
 import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
+import { propertiesOf } from '../../../../../src/core/assert.ts';
 
 /** A store that runs commands given as words. */
 export class Told {
@@ -20,7 +21,7 @@ export class Told {
   /** Runs a command whose reply is a collection, and returns the items as strings. */
   list(...words: readonly (string | number)[]): readonly string[] {
     const said = this.say(...words);
-    const [all] = Array.isArray(said) ? [said] : Object.values(Object(said));
+    const [all] = Array.isArray(said) ? [said] : Object.values(propertiesOf(said));
     return Array.isArray(all) ? all.map(String) : [];
   }
 

@@ -6,6 +6,7 @@ import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import '../../../../seed.ts';
 import { Told } from './commands.ts';
 import { COLLIDING, seeded } from './data/keys.ts';
+import { propertiesOf } from '../../../../../src/core/assert.ts';
 
 const { machine, save, saveToFiles = save, load, size = () => 0 } = keyStore;
 const piecesOf = (store: Store, how = save): readonly unknown[] => JSON.parse(JSON.stringify([...how(store)]));
@@ -58,7 +59,7 @@ describe('loading a store', () => {
 });
 
 describe('pages in a snapshot', () => {
-  const hasPages = (pieces: readonly unknown[]): boolean => pieces.some((piece) => 'pages' in Object(piece));
+  const hasPages = (pieces: readonly unknown[]): boolean => pieces.some((piece) => 'pages' in propertiesOf(piece));
 
   it.each([
     ['only short strings', 0],

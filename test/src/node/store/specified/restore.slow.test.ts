@@ -12,13 +12,15 @@ import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import { SEED } from '../../../../seed.ts';
 import { expectValid, type Line } from '../../server/specified/validate.ts';
 import { StubServer } from '../kv/stub.ts';
+import { type List } from '../../../../../src/node/store/kv/data/types.ts';
+import { asGiven } from '../../../../../src/core/assert.ts';
 
 const RUNS = 40;
 const MAX_FAILURES = 2;
 const WAIT_MS = 3000;
 const ROWS = [0, 1, 2].map((from) => ({ key: 'list', part: { type: 'list', from, items: [`${from + 1}`] } }) as const);
 
-const listIn = ({ store }: StubServer): readonly number[] => [...itemsOf(Object(store.value('list')).items)].map(Number);
+const listIn = ({ store }: StubServer): readonly number[] => [...itemsOf((store.value('list') as List | undefined)?.items)].map(Number);
 
 class UnreliableServer extends StubServer {
   readonly lines: Line[] = [];
@@ -35,7 +37,7 @@ class UnreliableServer extends StubServer {
 
   override submit(op: StoreOp, done: (result: Result<KvResponse>) => void): void {
     if (isRead(op)) return super.submit(op, done);
-    const write = { op, part: Object(op).ops[0].part.from + 1, mark: this.store.revision };
+    const write = { op, part: asGiven<{ ops: [{ part: { from: number } }] }>(op).ops[0].part.from + 1, mark: this.store.revision };
     this.log({ action: 'Send', part: write.part });
     setImmediate(() => {
       this.executeLate(0.2);
@@ -60,7 +62,7 @@ class UnreliableServer extends StubServer {
       this.doubtful.push({ op, part, mark: this.store.revision });
       this.log({ action: 'ArriveLate', part });
     };
-    const arrival = setTimeout(() => restore(Object({ groupOf: () => 0, submit }), rows), this.random.pick([100, 1000, 2 * WAIT_MS]));
+    const arrival = setTimeout(() => restore(asGiven({ groupOf: () => 0, submit }), rows), this.random.pick([100, 1000, 2 * WAIT_MS]));
     // Timers of equal length fire in order, so this one precedes the client's on any host.
     setTimeout(() => {
       clearTimeout(arrival);
@@ -91,7 +93,7 @@ class UnreliableServer extends StubServer {
 async function run(n: number): Promise<readonly Line[]> {
   const server = new UnreliableServer(randomOf(SEED, `${n}`));
   const ask = (_method: string, _path: string, body: string) => server.post(JSON.parse(body)).then(() => Readable.from([]));
-  const writer = new Writer(Object({ ask }), () => {});
+  const writer = new Writer(asGiven({ ask }), () => {});
   await writer.add(ROWS);
   await writer.finish();
   server.log({ action: 'Finish' });
@@ -120,7 +122,7 @@ it('a request that reaches the node a second after its connection broke removes 
     late = Promise.allSettled([sleep(1000).then(() => restore(server, JSON.parse(body)))]);
     throw new Error('the connection broke');
   };
-  const writer = new Writer(Object({ ask }), () => {});
+  const writer = new Writer(asGiven({ ask }), () => {});
   await writer.add(ROWS);
   await Promise.all([writer.finish(), late]);
   expect(listIn(server)).toEqual([1, 2, 3]);

@@ -12,6 +12,7 @@ import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { NAMES, type TestCluster, threeServersOf } from '../../cluster.ts';
 import { command, RawClient } from '../resp/client.ts';
+import { asGiven } from '../../../../../src/core/assert.ts';
 
 export class SkewedCluster {
   private readonly cluster: TestCluster<StoreOp, KvResponse, Store>;
@@ -87,7 +88,7 @@ export class SteppedClient {
 
   constructor(cluster: SkewedCluster) {
     this.cluster = cluster;
-    const listening = serveResp(Object(this.gate()), { host: '127.0.0.1', port: 0, scriptLimit: 3_600_000 });
+    const listening = serveResp(asGiven(this.gate()), { host: '127.0.0.1', port: 0, scriptLimit: 3_600_000 });
     onTestFinished(async () => (await listening).close());
     this.client = listening.then(({ port }) => RawClient.to(port));
   }
