@@ -37,95 +37,36 @@ const TURN = 1 / 16;
 const QUICK_RETRIES = 1;
 
 /**
- * Decides when a server runs for election. Timeouts are random, so that candidates rarely collide (Raft, section 5.2). After a collision, or a leader's
- * notice that it hears no majority, servers run in a fixed order.
+ * All timers of one replica. Election timeouts are random, so that candidates rarely collide (Raft, section 5.2). After a collision,
+ * or a leader's notice that it hears no majority, servers run in a fixed order.
  */
-class ElectionTimer {
-  private readonly least: number;
-  private readonly random: () => number;
-  private heardAt = 0;
-  private deadline = 0;
-  private attempts = 0;
-
-  /** @param least an election timeout, in milliseconds */
-  constructor(least: number, random: () => number, now: number) {
-    [this.least, this.random] = [least, random];
-    this.heard(now);
-  }
-
-  /** The server has heard a leader, or has given its vote. */
-  heard(now: number): void {
-    this.attempts = 0;
-    this.reset(now);
-  }
-
-  /** The server has started an election. @param place its position among the voters */
-  campaigned(now: number, place: number): void {
-    this.attempts += 1;
-    if (this.attempts > QUICK_RETRIES) this.reset(now);
-    else this.deadline = now + 2 * this.turn(place);
-  }
-
-  /** Brings the election forward, because all voters know that there is no working leader. */
-  hurry(now: number, place: number): void {
-    this.heardAt = now - this.least;
-    this.deadline = Math.min(this.deadline, now + this.turn(place));
-  }
-
-  /** Puts the next election off for one timeout. The leader's silence still counts. */
-  delay(now: number): void {
-    this.deadline = Math.max(this.deadline, now + this.least * (1 + SPREAD * this.random()));
-  }
-
-  /** Extends the timeout by the time for which the process was paused. */
-  shift(milliseconds: number): void {
-    this.heardAt += milliseconds;
-    this.deadline += milliseconds;
-  }
-
-  /** Milliseconds until the server runs for election. */
-  left(now: number): number {
-    return this.deadline - now;
-  }
-
-  /** Whether the minimum election timeout has passed without a leader, so that other servers may already be candidates. */
-  hearsNobody(now: number): boolean {
-    return now - this.heardAt >= this.least;
-  }
-
-  private reset(now: number): void {
-    this.heardAt = now;
-    this.deadline = now + this.least * (1 + SPREAD * this.random());
-  }
-
-  private turn(place: number): number {
-    return TURN * this.least * (place + 1);
-  }
-}
-
-/** All timers of one replica. */
 export class Timers {
-  private readonly self: string;
-  private readonly heartbeat: number;
-  private readonly election: number;
-  private readonly clock: Pick<Clock, 'now'>;
+  private readonly timing: Timing;
+  private readonly clock: Clock;
   /** When each server last sent a message. A leader needs this for CheckQuorum (Ongaro's dissertation, 6.2). */
   private readonly heardAt: Map<string, number> = new Map();
   /** When the leader began to wait for the others, because it was elected or its process was paused. */
   private waitsSince = 0;
-  private readonly timer: ElectionTimer;
+  /** When the election timer was last reset, when it ends, and how often it has ended since a leader was heard. */
+  private resetAt = 0;
+  private deadline = 0;
+  private attempts = 0;
+  /** The time up to which leases have been counted down. */
+  private leaseTime: number;
   private tickedAt: number;
   /** The deadline of a leadership transfer. */
   private transferEnds: number | undefined;
   /** When this server last heard from a leader, or voted. */
   private ledAt: number = Number.NEGATIVE_INFINITY;
 
-  constructor({ self, heartbeat, election }: Timing, clock: Clock, view: View) {
-    [this.self, this.heartbeat, this.election, this.clock] = [self, heartbeat, election, clock];
+  constructor(timing: Timing, clock: Clock, view: View) {
+    this.timing = timing;
+    this.clock = clock;
     this.tickedAt = clock.now();
-    this.timer = new ElectionTimer(election, () => clock.random(), this.tickedAt);
+    this.leaseTime = Math.floor(this.tickedAt);
+    this.restart(this.tickedAt);
     // The only voter need not wait for another leader.
-    if (electors(view).every((name) => name === self)) this.hurry(view);
+    if (electors(view).every((name) => name === timing.self)) this.hurry(view);
   }
 
   /**
@@ -136,8 +77,9 @@ export class Timers {
   due(beat: boolean, period: number, view: View): readonly ReplicaEvent<never>[] {
     const now = this.clock.now();
     const paused = now - this.tickedAt - period;
-    if (paused > Math.min(this.heartbeat, this.election / 10)) {
-      this.timer.shift(paused);
+    if (paused > Math.min(this.timing.heartbeat, this.timing.election / 10)) {
+      this.resetAt += paused;
+      this.deadline += paused;
       this.ledAt += paused;
       this.waitsSince = now;
     }
@@ -147,9 +89,11 @@ export class Timers {
       this.transferEnds = undefined;
       events.push({ type: 'AbortTransfer' });
     }
-    if (view.role === 'leader') this.timer.heard(now);
-    else if (this.timer.left(now) <= 0) {
-      this.timer.campaigned(now, this.placeIn(view));
+    if (view.role === 'leader') this.restart(now);
+    else if (now >= this.deadline) {
+      this.attempts += 1;
+      if (this.attempts > QUICK_RETRIES) this.reset(now);
+      else this.deadline = now + 2 * this.staggerIn(view);
       events.push({ type: 'ElectionTimeout' });
     }
     return events;
@@ -157,7 +101,7 @@ export class Timers {
 
   /** Milliseconds until this server runs for election, unless the timer is reset. */
   untilElection({ role }: View): number {
-    return role === 'leader' ? Number.POSITIVE_INFINITY : this.timer.left(this.clock.now());
+    return role === 'leader' ? Number.POSITIVE_INFINITY : this.deadline - this.clock.now();
   }
 
   /** Records a message from another server. */
@@ -173,42 +117,45 @@ export class Timers {
 
   /** Whether this server leads, or has recently heard from a leader other than `rival`. If so, `rival` should not run for election. */
   hasLeader({ role, leader }: View, rival: string): boolean {
-    return role === 'leader' || (leader !== undefined && leader !== rival && this.clock.now() - this.ledAt < this.election);
+    return role === 'leader' || (leader !== undefined && leader !== rival && this.clock.now() - this.ledAt < this.timing.election);
   }
 
   /** Whether a message from `server` arrived within the last election timeout, and after `since`. */
   hears(server: string, since: number = Number.NEGATIVE_INFINITY): boolean {
     const at = this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY;
-    return at > since && this.clock.now() - at < this.election;
+    return at > since && this.clock.now() - at < this.timing.election;
   }
 
   /** The other voters that a leader has heard during the last election timeout, or `undefined` if it is too early to judge. */
   heardVoters(view: View): readonly string[] | undefined {
-    if (this.clock.now() - this.waitsSince < this.election) return undefined;
+    if (this.clock.now() - this.waitsSince < this.timing.election) return undefined;
     return electors(view)
-      .filter((name) => name !== this.self && this.hears(name))
+      .filter((name) => name !== this.timing.self && this.hears(name))
       .toSorted();
   }
 
   /** Resets the election timer. */
-  restart(): void {
-    this.timer.heard(this.clock.now());
+  restart(now: number = this.clock.now()): void {
+    this.attempts = 0;
+    this.reset(now);
   }
 
   /** Delays this server's own candidacy. Unlike after `restart`, it still supports others if its leader is silent. */
   abstain(): void {
-    this.timer.delay(this.clock.now());
+    this.deadline = Math.max(this.deadline, this.clock.now() + this.randomTimeout());
   }
 
   /** Brings the election forward, because there is no working leader. */
   hurry(view: View): void {
+    const now = this.clock.now();
     this.ledAt = Number.NEGATIVE_INFINITY;
-    this.timer.hurry(this.clock.now(), this.placeIn(view));
+    this.resetAt = now - this.timing.election;
+    this.deadline = Math.min(this.deadline, now + this.staggerIn(view));
   }
 
   /** Whether this server's leader has been silent for an election timeout. */
   missesLeader({ role, leader }: View): boolean {
-    return role !== 'leader' && leader !== undefined && this.timer.hearsNobody(this.clock.now());
+    return role !== 'leader' && leader !== undefined && this.clock.now() - this.resetAt >= this.timing.election;
   }
 
   /** Records that this server has become the leader. */
@@ -218,33 +165,32 @@ export class Timers {
 
   /** Starts the deadline of a leadership transfer, which is one election timeout (Ongaro's dissertation, 3.10). */
   handsOver(): void {
-    this.transferEnds = this.clock.now() + this.election;
+    this.transferEnds = this.clock.now() + this.timing.election;
   }
 
-  private placeIn(view: View): number {
-    return Math.max(0, electors(view).indexOf(this.self));
-  }
-}
-
-/**
- * Measures elapsed time for leases, in whole milliseconds. It is read at the start of a turn, after all of the turn's input has arrived. So a promise
- * counts from after the message that caused it, and a lease is checked after the read that it confirms has arrived.
- */
-export class LeaseClock {
-  private readonly isNeeded: boolean;
-  private readonly clock: Pick<Clock, 'now'>;
-  private shown: number;
-
-  constructor({ leaseReads }: Timing, clock: Pick<Clock, 'now'>) {
-    [this.isNeeded, this.clock] = [leaseReads === true, clock];
-    this.shown = Math.floor(clock.now());
+  /**
+   * Returns the whole milliseconds since the last call, or 0 if leases are off. Call it at the start of a turn, after all of the turn's input has arrived.
+   * So a promise counts from after the message that caused it, and a lease is checked after the read that it confirms has arrived.
+   */
+  elapsedForLeases(): number {
+    if (this.timing.leaseReads !== true) return 0;
+    const before = this.leaseTime;
+    this.leaseTime = Math.floor(this.clock.now());
+    return this.leaseTime - before;
   }
 
-  /** Returns the milliseconds since the last call, or 0 if leases are off. */
-  passed(): number {
-    if (!this.isNeeded) return 0;
-    const before = this.shown;
-    this.shown = Math.floor(this.clock.now());
-    return this.shown - before;
+  private reset(now: number): void {
+    this.resetAt = now;
+    this.deadline = now + this.randomTimeout();
+  }
+
+  private randomTimeout(): number {
+    return this.timing.election * (1 + SPREAD * this.clock.random());
+  }
+
+  /** This server's delay when the voters run for election in a fixed order. */
+  private staggerIn(view: View): number {
+    const place = Math.max(0, electors(view).indexOf(this.timing.self));
+    return TURN * this.timing.election * (place + 1);
   }
 }

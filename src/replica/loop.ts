@@ -1,36 +1,24 @@
 import { assert } from '../core/index.ts';
 import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnable.ts';
 import { DivergedError } from './diverged.ts';
-import { type Clock, electors, LeaseClock, membersOf, Timers, type Timing } from './elections.ts';
+import { type Clock, electors, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
 import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
 import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
-import { Mail } from './mail.ts';
+import { Mail, type Body, type Message } from './mail.ts';
 import { isMember, Outsiders } from './outsiders.ts';
 import { decodePoll, Poll, type PollMessage } from './poll.ts';
 import { EarlierPromise } from './promises.ts';
 import { Readers } from './readers.ts';
 import type { Change } from './records.ts';
-import type { Handled, Outgoing, Replica } from './replica.ts';
+import type { Handled, Replica } from './replica.ts';
 
 /**
  * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in. `ready` says what to write, send and apply, and
  * `advance` reports that the write is done. The server (src/node/server/group.ts) and `createRawNode` both drive this class.
  */
 
-/** The body of a message between replicas. */
-export type Body =
-  /** A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake it. */
-  | { readonly kind: 'protocol'; readonly m: unknown; readonly isPatient?: true }
-  /** From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender has stepped down for lack of a quorum, so the others need a new leader. */
-  | { readonly kind: 'removed' | 'deaf' };
-
-/** A message for another replica. It is plain JSON data. */
-export interface Message {
-  readonly from: string;
-  readonly to: string;
-  readonly body: Body;
-}
+export type { Body, ClusterChange, Message };
 
 /** Why a request was refused, and whom to ask instead, if this replica knows a leader. */
 export interface Refusal {
@@ -45,8 +33,6 @@ export interface Acceptance {
   /** The last index of the log, after the request. */
   readonly index: number;
 }
-
-export type { ClusterChange };
 
 /** A committed entry. It has no value if it is the protocol's own, such as a no-op or a change of members. */
 export interface Committed {
@@ -82,13 +68,12 @@ type Queued =
 const MAX_APPLIED = 16_384;
 
 export class Loop<T> {
+  readonly timers: Timers;
   private readonly timing: Timing;
   private readonly clock: Clock;
   private readonly replica: Replica;
   private readonly mail: Mail;
   private readonly flow: Flow;
-  private readonly timers: Timers;
-  private readonly leaseClock: LeaseClock;
   private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
   private readonly poll: Poll = new Poll();
@@ -99,8 +84,6 @@ export class Loop<T> {
   private limits: Limits = NO_LIMITS;
   /** Each server's last election message that was not expected yet. It is kept because MultiPaxos sends it only once. */
   private readonly early: Map<string, Queued> = new Map();
-  private outgoing: Outgoing[] = [];
-  private notices: Message[] = [];
   private current: View;
   private phase: 'idle' | 'taken' | 'writing' = 'idle';
   private handedOut = 0;
@@ -114,13 +97,12 @@ export class Loop<T> {
     this.meetMembers();
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
-    this.leaseClock = new LeaseClock(timing, clock);
     this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
       () => this.current,
       (confirm) => this.readers.add({ confirm }),
-      (to) => this.notices.push({ from: timing.self, to, body: { kind: 'removed' } }),
+      (to) => this.mail.notify(to, { kind: 'removed' }),
     );
   }
 
@@ -166,31 +148,6 @@ export class Loop<T> {
     for (const event of this.timers.due(beat, period, this.current)) if (event.type !== 'Receive') this.events.push(event);
   }
 
-  /** See `Timers.untilElection`. */
-  untilElection(): number {
-    return this.timers.untilElection(this.current);
-  }
-
-  /** See `Timers.hears`. */
-  hears(server: string): boolean {
-    return this.timers.hears(server);
-  }
-
-  /** A server has sent something other than a message of the protocol. That shows a leader that the server is up. */
-  heard(from: string): void {
-    this.timers.heard(from);
-  }
-
-  /** Restarts the election timer. */
-  postponeElection(): void {
-    this.timers.restart();
-  }
-
-  /** See `Timers.abstain`. */
-  abstain(): void {
-    this.timers.abstain();
-  }
-
   limit(limits: Limits): void {
     this.limits = limits;
     // They go first, because they arrived before any queued `Forget`.
@@ -200,7 +157,7 @@ export class Loop<T> {
 
   /** Brings the election forward if no voter was heard during the last election timeout. */
   hurryIfLeaderless(): void {
-    if (!electors(this.current).some((name) => this.hears(name))) this.timers.hurry(this.current);
+    if (!electors(this.current).some((name) => this.timers.hears(name))) this.timers.hurry(this.current);
   }
 
   /** See `Recoverable.forget`. It takes effect after the messages that have already arrived. */
@@ -286,7 +243,7 @@ export class Loop<T> {
     if (this.phase === 'taken') return;
     this.phase = 'taken';
     const { replica, events } = this;
-    const passed = this.leaseClock.passed();
+    const passed = this.timers.elapsedForLeases();
     if (passed > 0) replica.timed({ type: 'Elapse', d: passed });
     if (replica.hasPreVote && this.timers.missesLeader(this.current)) this.forgetLeader();
     this.events = [];
@@ -324,7 +281,7 @@ export class Loop<T> {
     this.look();
     const { snapshot, apply } = applies ? this.committed() : { snapshot: undefined, apply: [] };
     const reads = this.dueReads();
-    const { sendNow, sendAfterWrite } = this.messages();
+    const { sendNow, sendAfterWrite } = this.mail.take(this.timing.self, this.current, this.clock.now());
     const write = this.replica.changes().concat(this.earlierPromise.changes());
     return { sendNow, write, sendAfterWrite, snapshot, apply, reads, refusedReads };
   }
@@ -393,7 +350,7 @@ export class Loop<T> {
     const others = this.replica.toPoll();
     if (others === undefined) return void this.handle({ type: 'ElectionTimeout' });
     const question = this.poll.open(this.timing.self, this.replica.view());
-    for (const to of others) this.sendPoll(to, question);
+    for (const to of others) this.mail.notify(to, { kind: 'protocol', m: question });
   }
 
   private deliverPoll(from: string, m: PollMessage): void {
@@ -403,11 +360,7 @@ export class Loop<T> {
     const isNeeded = m.term > view.term || !this.timers.hasLeader(view, from);
     // A candidate that cannot get this replica's vote would only raise its term, and keep ahead of the one that can win.
     const isRemoved = !isMember(view, from) && m.commit <= view.commit && view.leader !== from;
-    if (isNeeded && !isRemoved && mayVoteFor(this.limits, from)) this.sendPoll(from, { ...m, type: 'Support' });
-  }
-
-  private sendPoll(to: string, m: PollMessage): void {
-    this.notices.push({ from: this.timing.self, to, body: { kind: 'protocol', m } });
+    if (isNeeded && !isRemoved && mayVoteFor(this.limits, from)) this.mail.notify(from, { kind: 'protocol', m: { ...m, type: 'Support' } });
   }
 
   private campaignIfSupported(): void {
@@ -423,7 +376,7 @@ export class Loop<T> {
 
   private collect(handled: Handled): Handled {
     for (const message of handled.send)
-      if (message.invitesElection !== true || !this.timers.hasLeader(this.replica.view(), message.to)) this.outgoing.push(message);
+      if (message.invitesElection !== true || !this.timers.hasLeader(this.replica.view(), message.to)) this.mail.add(message);
     if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader')) this.poll.close();
     // A candidate's vote for itself does not restart its timer.
     if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
@@ -433,7 +386,8 @@ export class Loop<T> {
 
   /** Refreshes the view, and reacts to its changes. */
   private look(): void {
-    const [before, view] = [this.current, this.replica.view()];
+    const before = this.current;
+    const view = this.replica.view();
     const after: View = this.poll.isOpen ? { ...view, role: 'candidate', leader: undefined } : view;
     if (after === before) return;
     assert(after.term >= before.term, 'the term of a replica has gone back');
@@ -452,8 +406,7 @@ export class Loop<T> {
   private checkQuorum(): void {
     const heard = this.timers.heardVoters(this.current);
     if (heard === undefined || !this.collect(this.replica.checkQuorum(heard)).taken) return;
-    const from = this.timing.self;
-    for (const to of electors(this.current)) if (to !== from) this.notices.push({ from, to, body: { kind: 'deaf' } });
+    for (const to of electors(this.current)) if (to !== this.timing.self) this.mail.notify(to, { kind: 'deaf' });
     this.look();
   }
 
@@ -512,20 +465,5 @@ export class Loop<T> {
       else reader.confirm();
     }
     return tokens;
-  }
-
-  /** The messages of this turn that are worth sending. */
-  private messages(): Pick<Turn<T>, 'sendNow' | 'sendAfterWrite'> {
-    const { outgoing, notices: sendAfterWrite, current: view } = this;
-    [this.outgoing, this.notices] = [[], []];
-    const from = this.timing.self;
-    const sendNow: Message[] = [];
-    for (const { to, m, isEarly, missed } of this.mail.sorted(outgoing, this.clock.now(), view.term, view.first))
-      (isEarly ? sendNow : sendAfterWrite).push({
-        from,
-        to,
-        body: { kind: 'protocol', m, ...(missed !== undefined && { isPatient: true }) },
-      });
-    return { sendNow, sendAfterWrite };
   }
 }

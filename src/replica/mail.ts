@@ -1,5 +1,20 @@
 import { lengthOf } from './length.ts';
 import type { Outgoing } from './replica.ts';
+import { type View } from './contract/runnable.ts';
+
+/** The body of a message between replicas. */
+export type Body =
+  /** A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake it. */
+  | { readonly kind: 'protocol'; readonly m: unknown; readonly isPatient?: true }
+  /** From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender has stepped down for lack of a quorum, so the others need a new leader. */
+  | { readonly kind: 'removed' | 'deaf' };
+
+/** A message for another replica. It is plain JSON data. */
+export interface Message {
+  readonly from: string;
+  readonly to: string;
+  readonly body: Body;
+}
 
 /** The maximum number of heavy messages to a server that has not answered. */
 const MAX_HEAVY = 4;
@@ -32,10 +47,12 @@ interface Silence {
 }
 
 /**
- * Drops redundant messages. At each turn a leader may resend everything that a follower has not confirmed, so a slow follower would otherwise get the
+ * Collects a turn's messages, and drops the redundant ones. At each turn a leader may resend everything that a follower has not confirmed, so a slow follower would otherwise get the
  * same entries or snapshot hundreds of times.
  */
 export class Mail {
+  private readonly outgoing: Outgoing[] = [];
+  private readonly notices: Omit<Message, 'from'>[] = [];
   private readonly silences: Map<string, Silence> = new Map();
   /** When each server was last sent a snapshot. */
   private readonly snapshots: Map<string, number> = new Map();
@@ -48,6 +65,26 @@ export class Mail {
   /** @param patience milliseconds after which a server that does not answer is sent heavy messages again */
   constructor(patience: number) {
     this.patience = patience;
+  }
+
+  add(message: Outgoing): void {
+    this.outgoing.push(message);
+  }
+
+  /** Adds a message of the loop itself, which is always sent, after the write. */
+  notify(to: string, body: Body): void {
+    this.notices.push({ to, body });
+  }
+
+  /** Ends the turn, and returns the messages that are worth sending. */
+  take(from: string, { term, first }: View, now: number): Record<'sendNow' | 'sendAfterWrite', readonly Message[]> {
+    const sendNow: Message[] = [];
+    const sendAfterWrite = this.notices.splice(0).map((notice) => ({ from, ...notice }));
+    for (const { to, m, isEarly, missed } of this.sorted(this.outgoing.splice(0), now, term, first)) {
+      const body: Body = { kind: 'protocol', m, ...(missed !== undefined && { isPatient: true }) };
+      (isEarly ? sendNow : sendAfterWrite).push({ from, to, body });
+    }
+    return { sendNow, sendAfterWrite };
   }
 
   /** Records a message from another server. */

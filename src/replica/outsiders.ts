@@ -25,16 +25,12 @@ export class Outsiders {
   /** Handles a protocol message from a server that may have been removed. */
   heard(from: string): void {
     const { role, term, last } = this.view();
-    if (role !== 'leader' || this.isMember(from) || this.asking.get(from) === term) return;
+    if (role !== 'leader' || isMember(this.view(), from) || this.asking.get(from) === term) return;
     this.asking.set(from, term);
     this.survey(() => {
       this.asking.delete(from);
       // The log up to `last` is committed, and so is the configuration in it.
-      if (this.view().commit >= last && !this.isMember(from)) this.tell(from);
+      if (this.view().commit >= last && !isMember(this.view(), from)) this.tell(from);
     });
-  }
-
-  private isMember(server: string): boolean {
-    return isMember(this.view(), server);
   }
 }

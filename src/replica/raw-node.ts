@@ -165,12 +165,8 @@ class LoopNode implements RawNode {
       };
     });
     [this.name, this.heartbeat, this.beatAt, this.flushTrace] = [self, heartbeat, heartbeat, flushTrace];
-    this.loop = new Loop(
-      replica,
-      { self, heartbeat, election },
-      { now: () => this.now, random },
-      starts === undefined ? self : `${self};${starts}`,
-    );
+    const run = starts === undefined ? self : `${self};${starts}`;
+    this.loop = new Loop(replica, { self, heartbeat, election }, { now: () => this.now, random }, run);
     flushTrace();
   }
 

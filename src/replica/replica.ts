@@ -44,58 +44,8 @@ export interface Handled {
   readonly restartsTimer: boolean;
 }
 
-/** A replica of any protocol. */
-export interface Replica {
-  /** Handles an event. Messages are validated, and invalid ones are ignored. */
-  handle(event: ReplicaEvent<unknown> | NewVoters, from?: string): Handled;
-  /** Handles a time-related event. It does nothing if the protocol has no leases. */
-  timed(event: TimedEvent): Handled;
-  /** See `Runnable.checkQuorum`. It does nothing if the protocol lacks that method. */
-  checkQuorum(heard: readonly string[]): Handled;
-  /** See `Runnable.whyRefused`. */
-  whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined;
-  /** The sets of voters through which a change leads to the voters `to`. There are none if the protocol refuses the change. */
-  stages(change: ReplicaEvent<never> | NewVoters, to: readonly string[]): readonly (readonly string[])[];
-  /** See `Runnable.whyUnsettled`. */
-  whyUnsettled(): string | undefined;
-  /**
-   * From now on the replica exchanges messages with this server, if it accepts servers that were not listed. This is no step of the
-   * specification, which knows all servers from the start and may lose their messages.
-   */
-  meet(server: string): void;
-  readonly storedPromise: StoredPromise;
-  readonly hasSnapshots: boolean;
-  /** See `Runnable.snapshotPath`. */
-  readonly snapshotPath: readonly string[] | undefined;
-  /** See `Runnable.hasPreVote`. */
-  readonly hasPreVote: boolean;
-  /** The servers to poll before an election. Returns `undefined` if the protocol needs no poll, or the replica may not run. */
-  toPoll(): readonly string[] | undefined;
-  /** See `Runnable.poll`. */
-  wouldElect(supporters: readonly string[]): boolean;
-  /** Whether the next heartbeat would start a round of reads, if the protocol tells. */
-  awaitsRound(): boolean | undefined;
-  /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
-  followers(): readonly Follower[] | undefined;
-  /** See `Recoverable` for these four. */
-  terms(m: unknown): Terms;
-  rank(): Rank;
-  configId(): Rank | undefined;
-  forget(server: string): void;
-  /** See `Recoverable.promised`. */
-  promised(): readonly string[] | undefined;
-  /** See `Runnable.electorates`. */
-  electorates(): readonly (readonly string[])[] | undefined;
-  /** Writes a piece of the next snapshot ahead of time, with the next changes. */
-  keep(text: string): void;
-  /** Returns the changes to write. They must be written before the next call. */
-  changes(): readonly Change[];
-  /** The changes are on the disk. */
-  written(): void;
-  view(): View;
-  value(k: number): string | undefined;
-  machineAt(): MachineAt | undefined;
-}
+/** A replica of any protocol: the public members of the class, which mention none of the protocol's types. */
+export type Replica = Omit<ProtocolReplica<never, never, never, never, never>, never>;
 
 const NOTHING: Handled = { taken: false, send: [], reads: [], restartsTimer: false };
 
@@ -117,8 +67,10 @@ export interface ReplicaParts<C, S, M, I extends Tagged, D> {
 
 class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   readonly storedPromise: StoredPromise;
+  /** See `Runnable.hasPreVote`. */
   readonly hasPreVote: boolean;
   readonly hasSnapshots: boolean;
+  /** See `Runnable.snapshotPath`. */
   readonly snapshotPath: readonly string[] | undefined;
   private readonly p: Omit<ReplicaParts<C, S, M, I, D>, 'records'>;
   private readonly pieces: Pieces;
@@ -155,6 +107,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     if (p.acceptsUnlisted) p.tracer?.knows?.(group, p.servers);
   }
 
+  /** Handles an event. Messages are validated, and invalid ones are ignored. */
   handle(event: ReplicaEvent<unknown> | NewVoters, from?: string): Handled {
     const { runnable, self, group, tracer } = this.p;
     if (event.type === 'ChangeVoters')
@@ -174,11 +127,13 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     return this.step({ type: 'Receive', m });
   }
 
+  /** Handles a time-related event. It does nothing if the protocol has no leases. */
   timed(event: TimedEvent): Handled {
     const { runnable, self, group, tracer } = this.p;
     return this.take(runnable.timed?.(this.config, self, this.state, event), (before, result) => tracer?.timed?.(group, before, result));
   }
 
+  /** See `Runnable.checkQuorum`. It does nothing if the protocol lacks that method. */
   checkQuorum(heard: readonly string[]): Handled {
     const { runnable, self, group, tracer } = this.p;
     return this.take(runnable.checkQuorum?.(this.config, self, this.state, heard), (before, result) =>
@@ -186,6 +141,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     );
   }
 
+  /** See `Runnable.whyRefused`. */
   whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined {
     const { runnable, self } = this.p;
     if (event.type === 'ChangeVoters') return runnable.newVoters?.whyRefused(this.state, event, this.config, self);
@@ -193,18 +149,25 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     return runnable.whyRefused?.(self, this.state, event, config);
   }
 
+  /** The sets of voters through which a change leads to the voters `to`. There are none if the protocol refuses the change. */
   stages(change: ReplicaEvent<never> | NewVoters, to: readonly string[]): readonly (readonly string[])[] {
-    const [{ runnable, self }, { config, state }] = [this.p, this];
+    const { runnable, self } = this.p;
+    const { config, state } = this;
     const trial =
       change.type === 'ChangeVoters' ? runnable.newVoters?.step(config, self, state, change) : runnable.step(config, self, state, change);
     if (trial === undefined || trial.taken.length === 0) return [];
     return runnable.newVoters?.stages?.(this.view().voters, to) ?? [to];
   }
 
+  /** See `Runnable.whyUnsettled`. */
   whyUnsettled(): string | undefined {
     return this.p.runnable.whyUnsettled?.(this.config, this.p.self, this.state);
   }
 
+  /**
+   * From now on the replica exchanges messages with this server, if it accepts servers that were not listed. This is no step of the
+   * specification, which knows all servers from the start and may lose their messages.
+   */
   meet(server: string): void {
     if (!this.isNew(server)) return;
     this.config = this.configWith(server);
@@ -215,24 +178,29 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     this.p.tracer?.knows?.(this.p.group, this.servers);
   }
 
+  /** The servers to poll before an election. Returns `undefined` if the protocol needs no poll, or the replica may not run. */
   toPoll(): readonly string[] | undefined {
     const { runnable, self } = this.p;
     return runnable.poll?.mayRun(this.config, self, this.state) === true ? this.servers.filter((name) => name !== self) : undefined;
   }
 
+  /** See `Runnable.poll`. */
   wouldElect(supporters: readonly string[]): boolean {
     return this.p.runnable.poll?.wouldElect(this.config, this.state, supporters) === true;
   }
 
+  /** Whether the next heartbeat would start a round of reads, if the protocol tells. */
   awaitsRound(): boolean | undefined {
     const reading = this.p.runnable.reading?.(this.state);
     return reading && reading.queue.length > 0 && reading.batch.length === 0;
   }
 
+  /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
   followers(): readonly Follower[] | undefined {
     return this.p.runnable.followers?.(this.p.self, this.state);
   }
 
+  /** See `Recoverable` for this method and the next two. */
   terms(m: unknown): Terms {
     return this.p.runnable.recovery?.terms(m) ?? { term: undefined, election: undefined, isGrant: false };
   }
@@ -245,10 +213,12 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     return this.p.runnable.recovery?.configId?.(this.state);
   }
 
+  /** See `Runnable.electorates`. */
   electorates(): readonly (readonly string[])[] | undefined {
     return this.p.runnable.electorates?.(this.config, this.state);
   }
 
+  /** See `Recoverable.promised`. */
   promised(): readonly string[] | undefined {
     return this.p.runnable.recovery?.promised?.(this.state);
   }
@@ -257,10 +227,12 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     this.state = this.p.runnable.recovery?.forget(this.state, server) ?? this.state;
   }
 
+  /** Writes a piece of the next snapshot ahead of time, with the next changes. */
   keep(text: string): void {
     this.pieces.keep(text);
   }
 
+  /** Returns the changes to write. They must be written before the next call. */
   changes(): readonly Change[] {
     const { state, writtenState: written, pieces } = this;
     const isWritten = state === written || (written !== undefined && this.p.runnable.maySkip?.(written, state) === true);
@@ -269,6 +241,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     return [...changes, ...pieces.changes()];
   }
 
+  /** The changes are on the disk. */
   written(): void {
     const { writingState } = this;
     if (writingState !== undefined && writingState !== this.writtenState) this.onDisk = this.stored(writingState);

@@ -59,16 +59,16 @@ export interface Leader extends View {
 /** The running servers that consider themselves leaders of a group, with the highest term first. */
 export function leadersOf(machines: Machines<Node>, group: number): readonly Leader[] {
   const leaders = machines.names.flatMap((name) => {
-    const view = machines.process(name)?.server.control.groups[group]?.group.loop.view;
+    const view = machines.process(name)?.server.groups[group]?.loop.view;
     return view?.role === 'leader' ? [{ ...view, name }] : [];
   });
   return leaders.sort((a, b) => b.term - a.term);
 }
 
-type Group = Node['server']['control']['groups'][number]['group'];
+type Group = Node['server']['firstGroup'];
 
 export function groupAt({ machines }: Cluster, name: string, group: number): Group | undefined {
-  return machines.process(name)?.server.control.groups[group]?.group;
+  return machines.process(name)?.server.groups[group];
 }
 
 /** Whether a group has a leader, and all of that leader's members run and pass the test. */

@@ -1,7 +1,7 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import { assert, insert, read, type Tagged, type Taken } from '../../../src/core/index.ts';
 import type { Application } from '../../../src/node/server/application.ts';
-import { configFor, createEmbedded, type Embedded } from '../../../src/node/server/create-server.ts';
+import { configFor, createEmbedded, type LockstepServer } from '../../../src/node/server/create-server.ts';
 import type { Directory } from '../../../src/node/server/directory.ts';
 import type { Settings } from '../../../src/node/server/server.ts';
 import type { Machines, Process } from '../../../src/node/server/simulation/machines.ts';
@@ -32,7 +32,7 @@ export interface Plant {
 
 /** The process on a simulated machine. */
 export interface Node extends Process {
-  readonly server: Embedded<unknown, unknown, unknown>;
+  readonly server: LockstepServer<unknown, unknown, unknown>;
   readonly directory?: Directory;
 }
 
@@ -163,7 +163,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
       if (replica.turned !== replica.watched && !machines.isWriting(name)) this.report(replica);
       const file = replica.disk.missingFile();
       ensure(file === undefined, 'StateIsOnDisk', () => `the snapshot on the disk of ${name} lacks its file ${file}`);
-      const machine = server.control.groups[replica.group]?.group.machine;
+      const machine = server.groups[replica.group]?.machine;
       if (machine !== undefined && machine.applied() !== replica.applied) {
         replica.applied = machine.applied();
         replica.replay.compare(name, replica.applied, machine.current());

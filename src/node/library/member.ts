@@ -3,7 +3,7 @@ import { asGiven } from '../../core/assert.ts';
 import type { Role, View } from '../../replica/contract/runnable.ts';
 import { membersOf } from '../../replica/elections.ts';
 import { whyNoName } from '../../replica/names.ts';
-import { type Embedded, leaderless } from '../server/create-server.ts';
+import { type LockstepServer } from '../server/create-server.ts';
 import { type Directory, isAddress } from '../server/directory.ts';
 import { replaceBackup } from '../server/disk/backup-file.ts';
 import type { Goal } from '../server/membership.ts';
@@ -17,6 +17,7 @@ import type { Prepared } from './prepare.ts';
 import { saved } from './saving.ts';
 import { Sender } from './sender.ts';
 import { writeSnapshotFile } from './snapshot-file.ts';
+import { leaderless } from '../server/turns.ts';
 
 /** The promise-based API of one cluster member, on top of the callback-based server. */
 
@@ -110,7 +111,7 @@ export interface Member<S, C, R = undefined> {
 
 /** The environment of a member: a real process or a test cluster. */
 export interface Host<S> extends Scheduler {
-  readonly server: Embedded<Box<S>, Batch, readonly Outcome[]>;
+  readonly server: LockstepServer<Box<S>, Batch, readonly Outcome[]>;
   /** The cluster's name. */
   readonly cluster?: string;
   /** A test cluster has no addresses and no connections. */
@@ -181,8 +182,8 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.sender = new Sender(host.server, prepared);
     this.commands = new CommandQueue(this.sender, host);
     this.events.setMaxListeners(0);
-    host.server.observe((view, box) => this.see(view, box));
-    host.server.onFailure((error) => this.failed(error));
+    host.server.turns.observe((view, box) => this.see(view, box));
+    host.server.turns.onFailure((error) => this.failed(error));
   }
 
   get state(): S {
@@ -204,7 +205,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   }
 
   get applied(): number {
-    return this.host.server.control.groups[0]?.group.position().applied ?? 0;
+    return this.host.server.firstGroup.machine.applied();
   }
 
   get lag(): Readonly<Record<string, MemberLag | undefined>> {
@@ -257,7 +258,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   async snapshot(options: CallOptions = {}): Promise<number> {
     await this.look(options, () => {});
     return this.call(options, (settle) => {
-      const cancel = this.host.server.snapshot((index) => settle(() => index));
+      const cancel = this.host.server.firstGroup.snapshots.request((index) => settle(() => index));
       const giveUp = (): boolean => {
         cancel();
         return true;
@@ -337,7 +338,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.ended ??= { message };
     this.stopping ??= this.host.stop(
       () => this.halt(this.host.server.control.disk.explain(message)),
-      () => this.open.size === 0 && this.exports === 0 && this.host.server.digests?.finish() !== false,
+      () => this.open.size === 0 && this.exports === 0 && this.host.server.firstGroup.digests?.finish() !== false,
     );
     return this.stopping;
   }
@@ -413,7 +414,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     [this.reading, this.readers] = [readers, new Set()];
     this.host.server.look(0, (result) => {
       this.reading = undefined;
-      const isDisputed = this.host.server.digests?.disputes.holdsClients === true;
+      const isDisputed = this.host.server.firstGroup.digests?.disputes.holdsClients === true;
       if (result.type === 'done' && !isDisputed) for (const reader of readers) reader(result.response);
       // The reads are retried until each call's own timeout.
       else this.readers = new Set([...readers, ...this.readers]);
@@ -428,7 +429,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     if (refusal !== undefined) throw new RejectedError(refusal);
     return this.call(options, (settle) => {
       let last: string | undefined;
-      const cancel = this.host.server.pursue({ ...goal, force: options.force === true }, ({ state, reason }) => {
+      const cancel = this.host.server.membership.pursue({ ...goal, force: options.force === true }, ({ state, reason }) => {
         last = reason;
         if (state === 'waiting') return;
         cancel();

@@ -170,12 +170,13 @@ export async function startMember<S, C, R>(
   isRestoring = false,
 ): Promise<{ readonly member: Member<S, C, R>; finishRestore(): void }> {
   const starting = startEmbedded(given, prepared.app, Object.keys(options.members), isRestoring);
-  const { server, directory, store, problemWith, stop } = await starting.catch((error) => explained(error, options.signal));
+  const { server, connections, store, stop } = await starting.catch((error) => explained(error, options.signal));
+  const { directory } = connections;
   const host: Host<S> = {
     server,
     cluster: given.cluster ?? '',
     directory,
-    problemWith,
+    problemWith: (name) => connections.problemWith(name),
     ...realTimers,
     // A `nextTick` scheduled from a microtask runs after all other microtasks.
     afterCallers: (f) => queueMicrotask(() => process.nextTick(f)),

@@ -1,5 +1,5 @@
 import { assert } from '../../core/index.ts';
-import type { Embedded } from '../server/create-server.ts';
+import type { LockstepServer } from '../server/create-server.ts';
 import type { Withdraw } from '../server/gateway.ts';
 import type { Fault } from '../server/json.ts';
 import type { Result } from '../server/server.ts';
@@ -21,7 +21,7 @@ function encodingOf<C>(command: C, codec: Codec<C> | undefined): Encoding {
 
 /** Writes a member's batches for the version that the cluster runs, which is older than the member's own during an upgrade. */
 export class Sender<S, C> {
-  private readonly server: Embedded<Box<S>, Batch, readonly Outcome[]>;
+  private readonly server: LockstepServer<Box<S>, Batch, readonly Outcome[]>;
   private readonly prepared: Prepared<S, C>;
   /** Whether the log is known to contain an initial state. */
   private isBegun = false;

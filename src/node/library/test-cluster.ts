@@ -238,7 +238,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const handle = new MemberHandle<S, C, R>(name, prepared, host, options.timeout);
     // `settle` reports failures, so they need not end the process.
     handle.on('error', () => {});
-    server.onFailure((error) => this.failures.set(name, error));
+    server.turns.onFailure((error) => this.failures.set(name, error));
     this.handles.set(name, handle);
     this.runs.set(name, { machine: this.deployed, server });
     return server;

@@ -1,7 +1,6 @@
 import { membersOf } from '../../replica/elections.ts';
 import { DiskWatch } from './disk-watch.ts';
 import type { Group } from './group.ts';
-import { Histogram } from './histogram.ts';
 import { History } from './history.ts';
 import { type Heard, Inquiries, type Standing } from './inquiries.ts';
 import { type Lag, LagMeter } from './lag.ts';
@@ -18,9 +17,8 @@ import type { World } from './world/world.ts';
 export interface Controlled {
   readonly group: Pick<Group<unknown, never, never>, 'status' | 'position' | 'hold' | 'replica'> & {
     readonly gateway: Pick<Group<unknown, never, never>['gateway'], 'pending' | 'refuseUnsent'>;
-    readonly loop: Pick<Group<unknown, never, never>['loop'], 'view' | 'status' | 'hears'>;
+    readonly loop: Pick<Group<unknown, never, never>['loop'], 'view' | 'status' | 'timers'>;
     readonly snapshots: { readonly isLoading: boolean };
-    readonly machine: Pick<Group<unknown, unknown, unknown>['machine'], 'applied' | 'current'>;
   };
   readonly history: History;
   readonly meter: LagMeter;
@@ -30,49 +28,45 @@ interface Parts {
   readonly settings: Settings;
   readonly world: Pick<World, 'now' | 'time' | 'after'>;
   readonly groups: readonly Controlled['group'][];
-  readonly reports: Pick<Reports, 'of' | 'isRecent'>;
+  readonly reports: Reports;
   readonly rollbacks: Pick<Rollbacks, 'status' | 'witness'>;
-  /** Whether a read of a whole state is in progress. */
-  readonly isCutting: () => boolean;
+  readonly cuts: { readonly isIdle: boolean };
   readonly send: (to: string, envelope: Envelope) => void;
 }
 
 export class Control {
   readonly settings: Settings;
   readonly clock: Clock;
-  readonly reports: Pick<Reports, 'of'>;
+  readonly reports: Reports;
+  readonly rollbacks: Parts['rollbacks'];
   readonly groups: readonly Controlled[];
   readonly disk: DiskWatch;
-  readonly writeTimes: Histogram = new Histogram();
   /** Set when a planned stop begins. Other servers then neither count on this one nor hand over to it. */
   isStopping = false;
   /** While it is set, new operations are refused as not executed. */
   isRefusing = false;
-  private readonly p: Parts;
   readonly inquiries: Inquiries;
-  private writeBegan: number | undefined;
-  private longestWrite = 0;
+  private readonly cuts: Parts['cuts'];
 
   constructor(p: Parts) {
     const { settings, world, send } = p;
-    [this.p, this.settings, this.clock, this.reports] = [p, settings, world, p.reports];
+    this.settings = settings;
+    this.clock = world;
+    this.reports = p.reports;
+    this.rollbacks = p.rollbacks;
+    this.cuts = p.cuts;
     this.groups = p.groups.map((group) => ({
       group,
       history: new History(settings.self, settings.election, world, group.loop.view),
       meter: new LagMeter(),
     }));
-    this.disk = new DiskWatch(settings.self, settings.election);
+    this.disk = new DiskWatch(settings, world);
     this.inquiries = new Inquiries({ client: settings.gateway.client, standing: (n) => this.standing(n), send });
-  }
-
-  /** See `Rollbacks.witness`. */
-  get rollbackWitness(): string | undefined {
-    return this.p.rollbacks.witness;
   }
 
   /** Whether all operations of this server's clients are answered. */
   get isIdle(): boolean {
-    return !this.p.isCutting() && this.groups.every(({ group }) => group.gateway.pending === 0);
+    return this.cuts.isIdle && this.groups.every(({ group }) => group.gateway.pending === 0);
   }
 
   /**
@@ -92,7 +86,7 @@ export class Control {
         resolve(heard);
       };
       const cancel = this.inquiries.ask(group, server, end, probe);
-      const cancelTimer = this.p.world.after(milliseconds, end);
+      const cancelTimer = this.clock.after(milliseconds, end);
     });
   }
 
@@ -109,13 +103,6 @@ export class Control {
     return found.meter.measure(commit, new Map([...positions].map(([name, { applied }]) => [name, applied])), this.clock.now());
   }
 
-  /** Returns the milliseconds of the longest disk write since the last call, including a write that has not ended. */
-  takeLongestWrite(): number {
-    const longest = Math.max(this.longestWrite, this.writeBegan === undefined ? 0 : this.p.world.now() - this.writeBegan);
-    this.longestWrite = 0;
-    return longest;
-  }
-
   /** Call it for each envelope that arrives. Returns true if the envelope needs no further handling. */
   heard(from: string, envelope: Envelope): boolean {
     this.groups[envelope.group]?.history.message(from, this.settings.self, envelope);
@@ -127,20 +114,6 @@ export class Control {
     this.groups[envelope.group]?.history.message(this.settings.self, to, envelope);
   }
 
-  /** Call it when a disk write begins. */
-  writing(): void {
-    this.writeBegan = this.p.world.now();
-  }
-
-  /** Call it when a disk write has ended. */
-  written(): void {
-    const took = this.p.world.now() - (this.writeBegan ?? 0);
-    this.writeBegan = undefined;
-    this.disk.written();
-    this.longestWrite = Math.max(this.longestWrite, took);
-    this.writeTimes.add(took / 1000);
-  }
-
   /** Call it at the end of each turn. */
   turned(): void {
     for (const { group, history } of this.groups) history.see(group.loop.status(), group.snapshots.isLoading);
@@ -150,7 +123,7 @@ export class Control {
     const found = this.groups[n];
     if (found === undefined) return undefined;
     const { commit, applied, last, snapshot, voters } = found.group.status();
-    const { recovery } = this.p.rollbacks.status(n);
+    const { recovery } = this.rollbacks.status(n);
     const { isStopping } = this;
     const obstacles = [
       isStopping && 'is stopping',
@@ -167,7 +140,7 @@ export class Control {
       last,
       obstacle,
       isStopping,
-      unheard: voters.filter((name) => name !== this.settings.self && !this.p.reports.isRecent(name, this.settings)),
+      unheard: voters.filter((name) => name !== this.settings.self && !this.reports.isRecent(name, this.settings)),
       withheldFrom: snapshot?.withheldFrom ?? [],
     };
   }

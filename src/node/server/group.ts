@@ -9,14 +9,14 @@ import { Digests } from './digests/digests.ts';
 import { Disputes } from './digests/disputes.ts';
 import type { Journal } from './digests/journal.ts';
 import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';
-import { Commands, LogClock, Origins, Pace } from './leader.ts';
-import type { Position } from './reports.ts';
-import { RollCall } from './roll-call.ts';
+import { Commands, LogClock, Pace } from './leader.ts';
+import { ChangeQueue } from './roll-call.ts';
 import type { GroupStatus, Result } from './server.ts';
 import { type SnapshotParts, Snapshots } from './snapshots.ts';
-import type { Envelope, RefusalEnvelope } from './world/envelope.ts';
+import { type RefusalEnvelope, type Send } from './world/envelope.ts';
 import { runSlice, type Steps } from './world/steps.ts';
 import type { Change } from './world/world.ts';
+import { type Replicated } from './state-machine.ts';
 
 /**
  * One group on one server. It connects the replica loop (src/replica/loop.ts) to the clients and the state machine. A request passes through these
@@ -29,11 +29,8 @@ import type { Change } from './world/world.ts';
  *     advance    Committed entries are applied. Replies go to the submitting servers, where `reply` answers the clients.
  */
 
-/** Sends an envelope of this group to another server. */
-type Send = (to: string, envelope: Envelope) => void;
-
 /** The dependencies of a group. */
-export interface Parts<V, O, R> extends SnapshotParts<V, O, R> {
+export interface GroupParts<V, O, R> extends SnapshotParts<V, O, R> {
   readonly send: Send;
   readonly admit: Admit<O>;
   readonly journal?: Journal<V, R> | undefined;
@@ -54,33 +51,25 @@ interface Surveyor {
   readonly tell: (applied: number) => void;
 }
 
-/** An operator's change, with the callback for its outcome. */
-interface Asked {
-  readonly change: ClusterChange;
-  readonly done: (refusal: string | undefined) => void;
-}
-
 /** A follower applies committed entries when a timer ticks, or when there are this many. */
 const MAX_BEHIND = 64;
+const MAX_ORIGINS = 100_000;
 
 const NO_MEMBER = 'it was not executed: this server is no longer a member of the cluster';
 
 export class Group<V, O, R> {
   readonly loop: Loop<Reader<O> | Surveyor>;
   readonly replica: Replica;
-  readonly rollCall: RollCall;
+  readonly machine: Replicated<V, O, R>;
+  readonly changes: ChangeQueue;
   readonly snapshots: Snapshots<V, O, R>;
   readonly gateway: Gateway<O, R>;
   readonly digests: Digests<V, R> | undefined;
-  private readonly p: Parts<V, O, R>;
-  private asked: Asked[] = [];
-  /** Whether the first change in `asked` waits for the roll call. Messages and ticks then cause the next turn. */
-  private awaitsVoters = false;
-  /** Callbacks that answer operators once this turn's write is durable. */
-  private decided: (() => void)[] = [];
+  private readonly p: GroupParts<V, O, R>;
   private readonly commands: Commands = new Commands();
   private readonly pace: Pace;
-  private readonly origins: Origins = new Origins();
+  /** Which server forwarded each client's request, to route the reply. The table is cleared when it is full, and clients then retry. */
+  private readonly origins: Map<string, string> = new Map();
   private readonly clock: LogClock;
   /** The work of the turn that is under way. */
   private work: Turn<Reader<O> | Surveyor> | undefined;
@@ -94,12 +83,13 @@ export class Group<V, O, R> {
   private heldUntil = 0;
   private readonly watchers: Set<(applied: number, value: V) => void> = new Set();
 
-  constructor(p: Parts<V, O, R>) {
+  constructor(p: GroupParts<V, O, R>) {
     this.p = p;
     const { settings, world, replica } = p;
     this.replica = replica;
+    this.machine = p.machine;
     this.loop = new Loop(replica, settings, world, settings.followerReads === true ? settings.gateway.client : settings.self);
-    this.rollCall = new RollCall(this.loop, settings, world);
+    this.changes = new ChangeQueue(this.loop, settings, world);
     this.pace = new Pace(settings.pipeline, world, p.wake);
     this.clock = new LogClock(world);
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
@@ -107,11 +97,6 @@ export class Group<V, O, R> {
     const touchLog = (): void => this.relay(registerRequest(`${settings.gateway.client}.snapshots`), () => {});
     const isConfirmed = (position: number): boolean => this.digests?.disputes.isConfirmed(position) !== false;
     this.snapshots = new Snapshots(p, { loop: this.loop, isBusy: () => this.isBusy, isConfirmed, loaded: () => this.show(), touchLog });
-  }
-
-  /** The simulator compares this state machine, with its sessions, with a replay of the log. */
-  get machine(): Parts<V, O, R>['machine'] {
-    return this.p.machine;
   }
 
   private digestsOf(journal: Journal<V, R>): Digests<V, R> {
@@ -153,7 +138,8 @@ export class Group<V, O, R> {
     const { machine, wake } = this.p;
     const { client } = request;
     if (this.view.role !== 'leader') return this.refuse(from, client);
-    this.origins.remember(client, from);
+    if (this.origins.size >= MAX_ORIGINS) this.origins.clear();
+    this.origins.set(client, from);
     if (request.type === 'ReadRequest') this.loop.read({ from, client, serial: request.serial, op: request.op });
     else {
       // A command that was already executed gets its stored reply, without a new entry. A repeated registration is appended, to renew the session.
@@ -176,11 +162,6 @@ export class Group<V, O, R> {
   reply(reply: Reply<R>): void {
     this.gateway.answered(reply);
     this.forward();
-  }
-
-  /** The leader could not answer a read of this server. */
-  failure(client: string, serial: number, message: string): void {
-    this.gateway.failed(client, serial, message);
   }
 
   /** Handles a refusal, or a leader's notice that travels in the same envelope. */
@@ -221,7 +202,7 @@ export class Group<V, O, R> {
   }
 
   change(change: ClusterChange, done: (refusal: string | undefined) => void): void {
-    this.asked.push({ change, done });
+    this.changes.add(change, done);
     this.p.wake();
   }
 
@@ -242,7 +223,7 @@ export class Group<V, O, R> {
     if (this.digests?.isInDoubt !== true) snapshots.shorten();
     loop.takeEvents();
     snapshots.follow();
-    this.decide();
+    this.changes.decide();
     if (this.view.role === 'leader') this.lead();
     else this.giveUpLeading();
     this.work = loop.ready(this.isApplying());
@@ -264,7 +245,7 @@ export class Group<V, O, R> {
     const { work } = this;
     assert(work !== undefined && !this.loop.isWriting, 'clients would be answered before the disk has what that rests on');
     this.work = undefined;
-    for (const say of this.decided.splice(0)) say();
+    this.changes.answer();
     this.snapshots.collect();
     this.digests?.advance();
     this.runMachine(work);
@@ -273,23 +254,19 @@ export class Group<V, O, R> {
     if (this.hasWork()) this.p.wake();
   }
 
-  position(): Position {
-    return { commit: this.view.commit, applied: this.p.machine.applied() };
-  }
-
-  current(): { readonly view: View; readonly value: V } {
-    return { view: this.view, value: this.p.machine.value() };
+  position(): Pick<GroupStatus, 'commit' | 'applied'> {
+    return { commit: this.view.commit, applied: this.machine.applied() };
   }
 
   /** Answers all pending calls, because the server is stopping. */
   stop(message: string): void {
-    this.endChanges(message);
+    this.changes.end(message);
     this.gateway.stop(message);
   }
 
   /** Replaces `tick` while the disk is stalled. */
   stalled(cause: string): void {
-    this.endChanges(cause);
+    this.changes.end(cause);
     this.gateway.blocked(this.p.world.now(), cause);
   }
 
@@ -302,24 +279,6 @@ export class Group<V, O, R> {
       sessions: machine.sessions(),
       snapshot: this.snapshots.status(),
     };
-  }
-
-  /** Makes or refuses the operators' changes, in order. */
-  private decide(): void {
-    for (let next = this.asked[0]; next !== undefined; next = this.asked[0]) {
-      const { change, done } = next;
-      const objection = this.rollCall.objection(change);
-      this.awaitsVoters = objection?.isFinal === false;
-      if (this.awaitsVoters) return;
-      this.asked.shift();
-      const outcome = objection === undefined ? this.loop.change(change) : this.loop.refusal(objection.reason);
-      this.decided.push(() => done(outcome.accepted ? undefined : outcome.reason));
-    }
-  }
-
-  private endChanges(refusal: string): void {
-    for (const say of this.decided.splice(0)) say();
-    for (const { done } of this.asked.splice(0)) done(refusal);
   }
 
   private post(messages: readonly Message[]): void {
@@ -349,7 +308,7 @@ export class Group<V, O, R> {
   private giveUpLeading(): void {
     this.pace.end();
     for (const { client } of this.commands.clear()) this.refuse(this.origins.get(client), client);
-    this.origins.clear();
+    if (this.origins.size > 0) this.origins.clear();
   }
 
   /** Gives the state machine a slice of time, so that a burst of commands does not delay heartbeats. */
@@ -400,7 +359,7 @@ export class Group<V, O, R> {
       response = machine.query(op, time);
     } catch (error) {
       const failure = `the query threw ${String(error)}`;
-      if (from === settings.self) this.failure(client, serial, failure);
+      if (from === settings.self) this.gateway.failed(client, serial, failure);
       else send(from, { kind: 'reply', group, reply: answer(client, serial, null), failure });
       return true;
     }
@@ -423,7 +382,7 @@ export class Group<V, O, R> {
 
   private hasWork(): boolean {
     if (this.digests?.journal.hasWork === true) return true;
-    if (this.isBusy || this.isApplying() || this.loop.hasWork() || (this.asked.length > 0 && !this.awaitsVoters)) return true;
+    if (this.isBusy || this.isApplying() || this.loop.hasWork() || this.changes.hasWork) return true;
     if (this.snapshots.hasWork() && this.digests?.isInDoubt !== true) return true;
     return this.view.role === 'leader' ? this.mayAppend() : !this.commands.isEmpty;
   }

@@ -1,6 +1,6 @@
 import type { World } from './world/world.ts';
 
-/** A leader's bookkeeping for clients: queued commands, reply addresses, batch pacing and the log's clock. */
+/** A leader's bookkeeping for clients: queued commands, batch pacing and the log's clock. */
 
 /** An encoded command that is not appended yet. */
 interface Pending {
@@ -51,26 +51,6 @@ export class Commands {
     if (this.waiting.size > 0) this.waiting.clear();
     if (this.appended.size > 0) this.appended = new Set();
     return entries;
-  }
-}
-
-const MAX_ORIGINS = 100_000;
-
-/** Remembers which server forwarded each client's request, to route the reply. The table is cleared when it is full, and clients then retry. */
-export class Origins {
-  private readonly servers: Map<string, string> = new Map();
-
-  remember(client: string, server: string): void {
-    if (this.servers.size >= MAX_ORIGINS) this.servers.clear();
-    this.servers.set(client, server);
-  }
-
-  get(client: string): string | undefined {
-    return this.servers.get(client);
-  }
-
-  clear(): void {
-    if (this.servers.size > 0) this.servers.clear();
   }
 }
 

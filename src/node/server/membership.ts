@@ -2,13 +2,14 @@ import { answer, readRequest } from '../../client/index.ts';
 import { read } from '../../core/index.ts';
 import type { View } from '../../replica/contract/runnable.ts';
 import { electors } from '../../replica/elections.ts';
-import type { ClusterChange } from '../../replica/loop.ts';
+import { type ClusterChange, type Loop } from '../../replica/loop.ts';
 import { isMember } from '../../replica/outsiders.ts';
-import type { Group } from './group.ts';
 import type { Settings } from './server.ts';
 import type { ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
 import { oneOf, withFields } from './world/fields.ts';
 import type { Cancel, World } from './world/world.ts';
+import { type Replica } from '../../replica/replica.ts';
+import { type ChangeQueue } from './roll-call.ts';
 
 /**
  * Changes of the members and of the leader, asked for at any server. That server repeats its goal until a leader reports that it is reached. The leader
@@ -44,8 +45,12 @@ const MAX_LAG = 128;
 
 interface Parts {
   readonly settings: Settings;
-  readonly group: Pick<Group<unknown, unknown, unknown>, 'survey' | 'hold' | 'replica' | 'rollCall'> & {
-    readonly loop: Pick<Group<unknown, unknown, unknown>['loop'], 'view' | 'change' | 'hears'>;
+  readonly group: {
+    readonly loop: Pick<Loop<unknown>, 'view' | 'change' | 'timers'>;
+    readonly replica: Replica;
+    readonly changes: ChangeQueue;
+    survey(tell: () => void): void;
+    hold(milliseconds: number): void;
   };
   readonly world: Pick<World, 'after' | 'introduce'>;
   readonly send: (to: string, envelope: RequestEnvelope | ReplyEnvelope) => void;
@@ -143,7 +148,7 @@ export class Membership {
   private isNearlyUpToDate(name: string): boolean {
     const { loop, replica } = this.p.group;
     const { match = 0 } = replica.followers()?.find(({ server }) => server === name) ?? {};
-    return match > 0 && loop.view.commit - match <= MAX_LAG && loop.hears(name);
+    return match > 0 && loop.view.commit - match <= MAX_LAG && loop.timers.hears(name);
   }
 
   private step(goal: Goal): Progress {
@@ -160,8 +165,8 @@ export class Membership {
   private attempt(change: ClusterChange, name: string): Progress {
     const { settings, group, wake } = this.p;
     // A transfer blocks commands, so the leader does not start one to an unreachable server.
-    if (change.type === 'TransferLeadership' && !group.loop.hears(name)) return waiting(`the leader does not hear ${name}`);
-    const objection = group.rollCall.objection(change);
+    if (change.type === 'TransferLeadership' && !group.loop.timers.hears(name)) return waiting(`the leader does not hear ${name}`);
+    const objection = group.changes.objection(change);
     // An addition keeps waiting, because it has already made a learner, and the new member may still start.
     if (objection !== undefined) return (objection.isFinal && change.type === 'RemoveServer' ? impossible : waiting)(objection.reason);
     const outcome = group.loop.change(change);

@@ -102,7 +102,7 @@ export class Monitor {
     const disk = {
       isSlow: this.states.get('disk speed') === 'disk-slow',
       isNearlyFull: this.states.get('disk space') === 'disk-nearly-full',
-      writes: control.writeTimes.read(),
+      writes: control.disk.writeTimes.read(),
     };
     const pending = Math.max(...control.groups.map(({ group }) => group.gateway.pending));
     const limits = [
@@ -192,7 +192,7 @@ export class Monitor {
   }
 
   private logRollback({ group, recovery }: GroupStatus): void {
-    const noticedBy = this.p.control.rollbackWitness;
+    const noticedBy = this.p.control.rollbacks.witness;
     if (noticedBy === undefined) return;
     const subject = `rollback ${group}`;
     // A recovery that began and ended between two looks gets both lines.
@@ -239,7 +239,7 @@ export class Monitor {
     const { stall } = this.p.control.disk;
     if (stall === undefined) this.states.delete('disk stall');
     else this.enter('disk stall', { level: 'error', event: 'disk-stalled', reason: stall });
-    const took = Math.round(this.p.control.takeLongestWrite());
+    const took = Math.round(this.p.control.disk.takeLongestWrite());
     if (took >= SLOW_WRITE) {
       this.slowAt = performance.now();
       this.enter('disk speed', { level: 'warn', event: 'disk-slow', seconds: took / 1000, reason: `a write has taken ${took} ms` });

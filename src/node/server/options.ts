@@ -101,10 +101,8 @@ export function boundariesFor(groups: number): readonly string[] {
 }
 
 /** Returns the cluster-wide settings as strings: those that the operator specified, and the defaults. */
-export function agreement({ cluster, protocol, members, groups, boundaries, acceptQuorum, peers }: ServerOptions): {
-  readonly asked: Readonly<Record<string, string>>;
-  readonly defaults: Readonly<Record<string, string>>;
-} {
+export function agreement(options: ServerOptions, firstMembers?: readonly string[]): Record<'asked' | 'defaults', Record<string, string>> {
+  const { cluster, protocol, members, groups, boundaries, acceptQuorum, peers } = options;
   const keys = boundaries ?? (groups === undefined ? undefined : boundariesFor(groups));
   const asked = {
     cluster,
@@ -115,7 +113,12 @@ export function agreement({ cluster, protocol, members, groups, boundaries, acce
   };
   return {
     asked: Object.fromEntries(Object.entries(asked).flatMap(([name, text]) => (text === undefined ? [] : [[name, text]]))),
-    defaults: { cluster: 'lockstep', protocol: 'raft', members: Object.keys(peers).toSorted().join(','), boundaries: '[]' },
+    defaults: {
+      cluster: 'lockstep',
+      protocol: 'raft',
+      members: (firstMembers ?? Object.keys(peers)).toSorted().join(','),
+      boundaries: '[]',
+    },
   };
 }
 

@@ -101,7 +101,7 @@ class Handover {
   private isOldAndFit(name: string, commit: number): boolean {
     const { loop, replica } = this.group;
     const match = replica.followers()?.find(({ server }) => server === name)?.match ?? commit;
-    return this.p.control.reports.of(name) === undefined && loop.hears(name) && match >= commit;
+    return this.p.control.reports.of(name) === undefined && loop.timers.hears(name) && match >= commit;
   }
 
   /** Pull-based Raft hands over only to a voter with the whole log, which needs a pause in the writes. */

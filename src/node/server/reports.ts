@@ -1,5 +1,5 @@
 import { read } from '../../core/index.ts';
-import type { Settings } from './server.ts';
+import { type Settings, type GroupStatus } from './server.ts';
 import { type Envelope, NO_GROUP } from './world/envelope.ts';
 import { withFields } from './world/fields.ts';
 import type { World } from './world/world.ts';
@@ -10,10 +10,7 @@ import type { World } from './world/world.ts';
  */
 
 /** A server's progress in one group. */
-export interface Position {
-  readonly commit: number;
-  readonly applied: number;
-}
+type Position = Pick<GroupStatus, 'commit' | 'applied'>;
 
 /** Another server's latest report. */
 export interface Report {

@@ -11,22 +11,65 @@ interface Objection {
   readonly isFinal: boolean;
 }
 
+/** An operator's change, with the callback for its outcome. */
+interface Asked {
+  readonly change: ClusterChange;
+  readonly done: (refusal: string | undefined) => void;
+}
+
 /**
- * Lets a leader change the voters only after a quorum of the new voters has answered since the request. The replica loop alone would count a voter that
+ * Holds the operators' changes of one group. A leader changes the voters only after a quorum of the new voters has answered since the request. The replica loop alone would count a voter that
  * died less than an election timeout ago.
  */
-export class RollCall {
-  private readonly loop: Pick<Loop<unknown>, 'view' | 'whyNoQuorum'>;
+export class ChangeQueue {
+  private readonly loop: Pick<Loop<unknown>, 'view' | 'whyNoQuorum' | 'change' | 'refusal'>;
   private readonly settings: Settings;
   private readonly world: Pick<World, 'now'>;
+  private readonly asked: Asked[] = [];
+  /** Whether the first change in `asked` waits for the roll call. Messages and ticks then cause the next turn. */
+  private awaitsVoters = false;
+  /** Callbacks that answer operators once this turn's write is durable. */
+  private readonly decided: (() => void)[] = [];
   /** When each change was first and last requested. */
   private readonly requests: Map<string, { readonly first: number; readonly last: number }> = new Map();
 
-  constructor(loop: RollCall['loop'], settings: Settings, world: Pick<World, 'now'>) {
+  constructor(loop: ChangeQueue['loop'], settings: Settings, world: Pick<World, 'now'>) {
     [this.loop, this.settings, this.world] = [loop, settings, world];
   }
 
-  /** Call it again until there is no objection, or a final one. */
+  get hasWork(): boolean {
+    return this.asked.length > 0 && !this.awaitsVoters;
+  }
+
+  add(change: ClusterChange, done: Asked['done']): void {
+    this.asked.push({ change, done });
+  }
+
+  /** Makes or refuses the operators' changes, in order. */
+  decide(): void {
+    for (let next = this.asked[0]; next !== undefined; next = this.asked[0]) {
+      const { change, done } = next;
+      const objection = this.objection(change);
+      this.awaitsVoters = objection?.isFinal === false;
+      if (this.awaitsVoters) return;
+      this.asked.shift();
+      const outcome = objection === undefined ? this.loop.change(change) : this.loop.refusal(objection.reason);
+      this.decided.push(() => done(outcome.accepted ? undefined : outcome.reason));
+    }
+  }
+
+  /** Call it when the turn's write is durable. */
+  answer(): void {
+    for (const say of this.decided.splice(0)) say();
+  }
+
+  /** Refuses the changes that still wait. */
+  end(refusal: string): void {
+    this.answer();
+    for (const { done } of this.asked.splice(0)) done(refusal);
+  }
+
+  /** Calls the roll of the new voters. Call it again until there is no objection, or a final one. */
   objection(change: ClusterChange): Objection | undefined {
     const { heartbeat, election } = this.settings;
     const now = this.world.now();

@@ -8,9 +8,9 @@ import { Journal } from './digests/journal.ts';
 import { openDataFolder } from './disk/data-folder.ts';
 import { readIdentity, StoreError } from './disk/identity.ts';
 import { settingsFor } from './options.ts';
-import { type Replicated, replicated } from './state-machine.ts';
 import { runSlice, type Steps } from './world/steps.ts';
 import { type ChunkStore, type Disk, realTimers, type World } from './world/world.ts';
+import { Replicated } from './state-machine.ts';
 
 /** Computes the state in the folder of a stopped server with one group, without asking other servers. */
 
@@ -32,7 +32,7 @@ export interface Remains {
 }
 
 /** Applies the whole log, because the lost servers may have committed and acknowledged any entry of it (spec/store/Salvage.tla). */
-export function* replay<V, O, R>(replica: Replica, machine: Replicated<O, R, V>, mayHaveGaps: boolean): Steps {
+export function* replay<V, O, R>(replica: Replica, machine: Replicated<V, O, R>, mayHaveGaps: boolean): Steps {
   const { commit, last } = replica.view();
   for (let index = machine.applied() + 1; index <= last; index++) {
     if (mayHaveGaps && index > commit) machine.acceptUnknownSessions();
@@ -66,7 +66,7 @@ export function salvageState<V, O, R>(
   };
   guard(() => {
     const replica = replicaOf(remains);
-    const machine = replicated(app, remains.sessionTimeout, app.digester && new Journal(app.digester, remains.records, world));
+    const machine = new Replicated(app, remains.sessionTimeout, app.digester && new Journal(app.digester, remains.records, world));
     const work = replay(replica, machine, remains.protocol === 'multi-paxos');
     const applyLog = (): void => (runSlice(work, world) ? done(machine.value()) : world.soon(() => guard(applyLog)));
     const at = replica.machineAt();

@@ -1,6 +1,5 @@
 import type { Reply, Serial } from '../../client/index.ts';
 import type { NewVoters, View } from '../../replica/contract/runnable.ts';
-import type { Receiving } from './chunks/transfer.ts';
 import type { Envelope } from './world/envelope.ts';
 
 /** The settings of the server's built-in client. */
@@ -64,6 +63,14 @@ export interface SessionRequest<O> {
   readonly client: string;
   /** Omit it to register a session. */
   readonly command?: { readonly session: number; readonly serial: Serial; readonly lowest: Serial; readonly op: O };
+}
+
+/** The progress of a transfer. */
+export interface Receiving {
+  readonly from: string;
+  /** How many bytes of the snapshot are on this server's disk, out of `total`. */
+  readonly bytes: number;
+  readonly total: number;
 }
 
 /** The snapshot of one group on this server. */

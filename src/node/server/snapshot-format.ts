@@ -4,7 +4,6 @@ import { read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
 import { type Application, type Loader, UnreadableError } from './application.ts';
 import { encodeBatch } from './batch.ts';
-import { MAX_VALUES } from './chunks/builder.ts';
 
 /**
  * A whole snapshot stores a group's state machine as a list of JSON strings:
@@ -27,6 +26,19 @@ export interface Counted<V, R> {
 
 const { index, list, object, peek, record } = read;
 
+/** Builds a state machine from the lines of a snapshot. */
+export interface Restorer {
+  /** Takes the next line of the base. */
+  addBase(line: string): void;
+  /** Executes those commands of a log value that the machine lacks, one at a time, and returns the position after the value. */
+  addCommands(value: string, from: number): Generator<undefined, number>;
+  /** Makes the result the live state. */
+  finish(index: number): void;
+}
+
+/** A snapshot is due after this many values, however short they are, because updating a log copies lists whose size grows with it. */
+export const MAX_VALUES = 5000;
+
 /** A snapshot is due early once the log is this many times as long as the state. */
 const LOG_TO_STATE_RATIO = 4;
 
@@ -41,12 +53,12 @@ function headOf<V, R>({ machine: { time, sessions }, count }: Counted<V, R>, pie
 
 /** Serializes the application's state lazily, one piece at a time. */
 function* serialized(pieces: Iterable<unknown>): Generator<string, undefined> {
-  for (const piece of pieces) yield textOf(piece);
+  for (const piece of pieces) yield pieceText(piece);
   return undefined;
 }
 
 /** @throws Error if the piece has a Map or a Set, which JSON would write as `{}`. The server then stops before it shortens its log. */
-function textOf(piece: unknown): string {
+function pieceText(piece: unknown): string {
   const text = JSON.stringify(piece);
   if (!text.includes('{}')) return text;
   return JSON.stringify(piece, (key, x: unknown) => {

@@ -30,7 +30,7 @@ export interface SnapshotParts<V, O, R> {
   readonly app: EmbeddedApplication<V, O, R>;
   readonly world: World;
   readonly replica: Replica;
-  readonly machine: Replicated<O, R, V>;
+  readonly machine: Replicated<V, O, R>;
   readonly guard: Guard;
   /** Schedules a turn. */
   readonly wake: () => void;
@@ -72,10 +72,9 @@ export class Snapshots<V, O, R> {
   private readonly disk: OnDisk | undefined;
   /** Builds whole snapshots. It is `undefined` once the group uses chunks. */
   private texts: SnapshotTexts<V, O, R> | undefined;
-  /** The protocol's snapshot, and its manifest if it is one. */
-  private held: { readonly at: MachineAt | undefined; readonly manifest?: Manifest } = { at: undefined };
+  /** The protocol's snapshot, the position of its base, and its manifest if it is one. */
+  private held: { readonly at: MachineAt | undefined; readonly base: number; readonly manifest?: Manifest } = { at: undefined, base: 0 };
   private loading: { readonly manifest?: Manifest } | undefined;
-  private heldBase = 0;
   private unconfirmed: { readonly base: number; readonly until: number } | undefined;
   /** The callers of `request`, each with the position that the base must reach. */
   private readonly requests: Map<(index: number) => void, number> = new Map();
@@ -106,7 +105,7 @@ export class Snapshots<V, O, R> {
 
   /** The position of the snapshot's base. A restart executes the commands after it again. */
   get base(): number {
-    return this.heldBase;
+    return this.held.base;
   }
 
   /** Saves the whole state, even if no snapshot is due. `done` gets the snapshot's index once it is durable. */
@@ -162,14 +161,14 @@ export class Snapshots<V, O, R> {
   tick(): void {
     const { loop } = this.owner;
     // A leader that is still loading would keep all clients waiting.
-    if (this.isLoading) loop.abstain();
+    if (this.isLoading) loop.timers.abstain();
     else if (this.requests.size > 0 && (this.wantedBase() === 0 || loop.applied < loop.view.first)) this.owner.touchLog();
     const transfer = this.disk?.transfer;
     if (transfer?.isReceiving !== true) return;
     this.leftAt = loop.view.last;
     transfer.tick(loop.view.commit);
     // The sender is alive, because another group gets its chunks.
-    if (transfer.isWaiting) loop.postponeElection();
+    if (transfer.isWaiting) loop.timers.restart();
   }
 
   /** The kind of envelope for a protocol's message. Returns `undefined` if the message must be dropped, because the receiver might misread its manifest. */
@@ -185,12 +184,13 @@ export class Snapshots<V, O, R> {
     const { disk } = this;
     const { loop } = this.owner;
     if (disk === undefined) return false;
-    loop.heard(from);
+    // Any envelope shows a leader that the server is up.
+    loop.timers.heard(from);
     if (envelope.kind === 'offer') return this.offered(disk, from, envelope.m);
     if (envelope.kind === 'fetch') disk.transfer.serve(from, envelope);
     else if (!disk.transfer.received(envelope)) return false;
     // This server gets no heartbeats before it has the snapshot, and could not win an election anyway.
-    else loop.postponeElection();
+    else loop.timers.restart();
     return true;
   }
 
@@ -226,9 +226,8 @@ export class Snapshots<V, O, R> {
 
   /** The latest requested position that the state machine has reached, or 0. */
   private wantedBase(): number {
-    return this.requests.size === 0
-      ? 0
-      : Math.max(0, ...[...this.requests.values()].filter((position) => position <= this.p.machine.commands()));
+    if (this.requests.size === 0) return 0;
+    return Math.max(0, ...[...this.requests.values()].filter((position) => position <= this.p.machine.commands()));
   }
 
   /** A wrong base would replace the commands from which a corrected application could compute the right state. */
@@ -269,20 +268,22 @@ export class Snapshots<V, O, R> {
     const at = manifest && loop.takeSnapshot(() => encodeManifest(manifest));
     if (manifest === undefined || at === undefined) return;
     builder.taken();
-    [this.held, this.heldBase, this.hasGarbage] = [{ at, manifest }, manifest.base.count, true];
+    this.held = { at, manifest, base: manifest.base.count };
+    this.hasGarbage = true;
   }
 
   /** Notices a new snapshot of the protocol. @throws Error unless all its chunks are on the disk */
   private look(): void {
     const at = this.p.replica.machineAt();
     if (at?.index === this.held.at?.index) return;
-    [this.held, this.heldBase, this.hasGarbage] = [{ at }, partsOf(at?.machine ?? [])?.count ?? 0, true];
+    this.held = { at, base: partsOf(at?.machine ?? [])?.count ?? 0 };
+    this.hasGarbage = true;
     if (at === undefined || !isManifest(at.machine)) return;
     const manifest = decodeManifest(at.machine);
     if (manifest === undefined || this.disk === undefined) throw new UnreadableError('a snapshot names files that this server cannot read');
     assert(manifest.index === at.index, 'a snapshot has the manifest of another index');
     this.disk.chunks.require(chunksOf(manifest));
-    [this.held, this.heldBase] = [{ at, manifest }, manifest.base.count];
+    this.held = { at, manifest, base: manifest.base.count };
   }
 
   private install(): void {

@@ -1,13 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { whyNoSources } from '../../replica/names.ts';
-import { isMember } from '../../replica/outsiders.ts';
 import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createTracer } from '../../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
 import { ChunkError } from './chunks/chunks.ts';
-import { type Cutting, configFor, createEmbedded, type Embedded } from './create-server.ts';
-import { Directory, SecondClusterError } from './directory.ts';
+import { type Cutting, configFor, createEmbedded, type LockstepServer } from './create-server.ts';
+import { SecondClusterError } from './directory.ts';
 import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
 import { type Identity, readIdentity, StoreError } from './disk/identity.ts';
 import { type Emit, eventLog } from './events.ts';
@@ -16,35 +15,12 @@ import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, se
 import { prepareStop } from './planned-stop.ts';
 import { spaceOf } from './resources.ts';
 import type { Server, Settings } from './server.ts';
-import { keyFrom } from './tcp/frames.ts';
-import type { Party } from './tcp/handshake.ts';
-import { Peers, RefusedError } from './tcp/peers.ts';
+import { Peers } from './tcp/peers.ts';
 import { openTraceFile, type TraceFile } from './trace-file.ts';
 import { realWorld, type World } from './world/world.ts';
+import { Connections } from './connections.ts';
 
 /** Starts a server with a folder and TCP connections. */
-
-/** The maximum number of distinct messages per `pause`. */
-const MAX_MESSAGES = 1000;
-
-/**
- * Wraps a log so that repeated messages are suppressed. Otherwise every reconnection would repeat its error, and anyone who can reach the port could
- * fill the disk.
- * @param pause milliseconds until the same message is logged again
- */
-export function quietLog(log: (message: string) => void, pause: number): (message: string) => void {
-  const said = new Map<string, number>();
-  return (message) => {
-    const now = performance.now();
-    for (const [old, at] of said) {
-      if (now - at < pause) break;
-      said.delete(old);
-    }
-    if (said.has(message) || said.size >= MAX_MESSAGES) return;
-    said.set(message, now);
-    log(message);
-  };
-}
 
 /** A server that runs in this process. */
 export interface RunningServer<O, R> {
@@ -58,24 +34,9 @@ export interface RunningServer<O, R> {
   stop(): Promise<void>;
 }
 
-const WAITING_MS = 3000;
-const QUIET_MS = 60_000;
 const POLL_MS = 10;
 /** How long a stop waits for the folder's last writes. */
 const CLOSING_MS = { normal: 10_000, stalled: 1000 } as const;
-
-/** Closes resources in the reverse order of opening. */
-class Closing {
-  private readonly all: (() => Promise<void> | void)[] = [];
-
-  add(close: () => Promise<void> | void): void {
-    this.all.push(close);
-  }
-
-  async run(): Promise<void> {
-    for (const close of this.all.splice(0).reverse()) await close();
-  }
-}
 
 /** Stops waiting if the disk does not answer. The lock is held until the writes have ended, because a late write would damage the next server's log. */
 async function closeFolder(store: DataFolder, isStalled: boolean, emit: Emit): Promise<void> {
@@ -91,99 +52,19 @@ async function closeFolder(store: DataFolder, isStalled: boolean, emit: Emit): P
     });
 }
 
-/** Logs the problems with connections, and remembers each member's latest one. */
-class ConnectionProblems {
-  private readonly log: (message: string) => void;
-  private readonly isKnown: (name: string) => boolean;
-  private readonly latest: Map<string, { readonly why: string; readonly at: number }> = new Map();
-
-  constructor(emit: Emit, isKnown: (name: string) => boolean) {
-    this.log = quietLog((reason) => emit({ level: 'warn', event: 'connection-problem', reason }), QUIET_MS);
-    this.isKnown = isKnown;
-  }
-
-  add(who: string, why: string): void {
-    if (this.isKnown(who)) this.latest.set(who, { why, at: performance.now() });
-    this.log(`${who}: ${why}`);
-  }
-
-  recent(name: string): string | undefined {
-    const problem = this.latest.get(name);
-    return problem !== undefined && performance.now() - problem.at < WAITING_MS ? problem.why : undefined;
-  }
-}
-
-/** Sets up the connections to the other servers. Messages that arrive before the server is created are dropped. */
-function connect(
-  options: ServerOptions,
-  directory: Directory,
-  party: Party,
-  server: () => Pick<Server<never, unknown>, 'receive' | 'status'> | undefined,
-  broken: (who: string, why: string) => void,
-): Peers {
-  const { self, peers, tls } = options;
-  const others = Object.entries(peers).flatMap(([name, text]) => (name === self ? [] : [[name, addressOf(text)] as const]));
-  // A removed member is still dialled, so that it learns of its removal. Its successor may reuse the address, so errors are not logged.
-  const wasRemoved = (name: string): boolean =>
-    directory.isOpen &&
-    directory.addressOf(name) !== undefined &&
-    server()
-      ?.status()
-      .groups.some((view) => isMember(view, name)) === false;
-  return new Peers({
-    party,
-    others: Object.fromEntries(others),
-    ...(tls === undefined ? {} : { tls }),
-    directory,
-    meet: (visitor) => directory.meet(visitor),
-    receive: (from, envelopes) => (directory.admits(from) ? server()?.receive(from, envelopes) : undefined),
-    broken: (who, why) => (wasRemoved(who) ? undefined : broken(who, why)),
-  });
-}
-
-/** At the first start, waits until all other servers accept this one. This keeps a server that has lost its folder from rejoining under its old name. */
-async function join({ isNew = false, signal }: ServerOptions, store: DataFolder, party: Party, peers: Peers, emit: Emit): Promise<void> {
-  if (store.identity.joined) return;
-  if (!isNew) {
-    const asked = peers.ask({ ...party, joined: false }, signal);
-    const timer = setInterval(() => {
-      const missing = peers.missing().join(', ');
-      const reason = `waiting for ${missing}: at its first start a server asks all others whether they know it (with the option isNew, or --new, it does not ask)`;
-      emit({ level: 'warn', event: 'first-start', reason });
-    }, WAITING_MS);
-    try {
-      await asked;
-    } catch (error) {
-      // Another server knows this server by a different folder.
-      throw error instanceof RefusedError ? new StoreError(error.message) : error;
-    } finally {
-      clearInterval(timer);
-    }
-  }
-  store.join();
-}
-
 function create<V, O, R>(
   app: Application<V, O, R>,
-  options: ServerOptions,
   settings: Settings,
-  store: DataFolder,
+  name: string | undefined,
   world: World,
   trace?: TraceFile,
-): Embedded<V, O, R> {
-  const protocol = protocolName(store.identity.agreed.protocol ?? '');
-  if (protocol === undefined) throw new Error(`there is no protocol ${store.identity.agreed.protocol}`);
+): LockstepServer<V, O, R> {
+  const protocol = protocolName(name ?? '');
+  if (protocol === undefined) throw new Error(`there is no protocol ${name}`);
   return withProtocol(protocol, (runnable, traced) => {
-    const tracer =
-      trace &&
-      createTracer({
-        self: options.self,
-        groups: settings.boundaries.length + 1,
-        traced,
-        config: configFor(runnable, settings),
-        act: runnable.act,
-        write: trace.write,
-      });
+    const config = configFor(runnable, settings);
+    const groups = settings.boundaries.length + 1;
+    const tracer = trace && createTracer({ self: settings.self, groups, traced, config, act: runnable.act, write: trace.write });
     return createEmbedded(settings, runnable, app, world, tracer);
   });
 }
@@ -193,15 +74,11 @@ function create<V, O, R>(
  * from the leader is part of catching up, which goes on after the start.
  * @throws Error if it fails
  */
-async function untilLoaded<V, O, R>(server: Embedded<V, O, R>, signal: AbortSignal | undefined): Promise<void> {
-  let failure: Error | undefined;
-  server.onFailure((error) => {
-    failure = error;
-  });
+async function untilLoaded<V, O, R>(server: LockstepServer<V, O, R>, signal: AbortSignal | undefined): Promise<void> {
   while (server.status().groups.some(({ snapshot, applied }) => snapshot?.isLoading === true && applied === 0)) {
     if (signal?.aborted === true) throw new Error('stopped before it had loaded its data');
     await sleep(POLL_MS);
-    if (failure !== undefined) throw failure;
+    if (server.turns.failure !== undefined) throw server.turns.failure;
   }
 }
 
@@ -230,12 +107,10 @@ export function published<V, O, R>({ server, failed, stop }: Started<V, O, R>): 
 
 /** A running server, with the extras that the library and the store need. */
 export interface Started<V, O, R> extends RunningServer<O, R> {
-  readonly server: Embedded<V, O, R>;
-  readonly directory: Directory;
+  readonly server: LockstepServer<V, O, R>;
+  readonly connections: Connections;
   readonly monitor: Monitor;
   readonly store: Pick<DataFolder, 'finishRestore'>;
-  /** The latest error of the connection with a server, if it is recent. */
-  problemWith(name: string): string | undefined;
   /** See `Clients`. */
   stop(halt?: () => void, isIdle?: () => boolean): Promise<void>;
 }
@@ -268,6 +143,65 @@ function forbidFounding({ self, data, members, peers }: ServerOptions, firstMemb
     );
 }
 
+/** @throws OptionError */
+function checkSources({ syncFrom, peers }: ServerOptions): void {
+  const stranger = syncFrom?.find((name) => peers[name] === undefined);
+  if (stranger !== undefined)
+    throw new OptionError(`the sync source ${stranger} is not among the servers: ${Object.keys(peers).join(', ')}`);
+}
+
+function worldOf(store: DataFolder, { peers, directory }: Connections, fail: World['fail']): World {
+  return {
+    ...realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail),
+    chunks: store.chunks,
+    upgraded: () => store.raiseFormat(),
+    introduce: (name, address) => directory.introduce(name, address),
+    leads: (term, voters) => directory.leads(term, voters),
+    clusterId: () => store.identity.clusterId,
+  };
+}
+
+/** Logs the server's changes and its failure. */
+function startMonitor<V, O, R>(server: LockstepServer<V, O, R>, store: DataFolder, connections: Connections, emit: Emit): Monitor {
+  const monitor = new Monitor({
+    status: () => server.status(),
+    control: server.control,
+    measureSpace: () => spaceOf(store.folder),
+    whyUnreachable: (name) => connections.whyUnreachable(name),
+    emit,
+  });
+  server.turns.onFailure((error) => {
+    try {
+      if (error instanceof SecondClusterError) store.markSecondCluster(error.message);
+    } catch (cause) {
+      error.message += `. Do not restart ${server.settings.self}, because that file could not be written: ${cause}`;
+    }
+    monitor.failed(error);
+  });
+  return monitor;
+}
+
+/** Returns a function that takes the steps of a planned stop, and then calls `close`. Further calls only wait. */
+function stopperOf<V, O, R>(
+  server: LockstepServer<V, O, R>,
+  peers: Peers,
+  emit: Emit,
+  close: () => Promise<void>,
+): Started<V, O, R>['stop'] {
+  const isConnected = (name: string): boolean => peers.isThere(name);
+  const hasFailed = (): boolean => server.turns.failure !== undefined;
+  let stopping: Promise<void> | undefined;
+  return (halt = () => {}, isIdle = () => true) => {
+    stopping ??= prepareStop({ server, control: server.control, isConnected, hasFailed, emit }, { halt, isIdle })
+      .finally(close)
+      .then(() => {
+        // From now on the result is `stopped`, so that callers who retry after `timeout` give up.
+        server.control.isRefusing = false;
+      });
+    return stopping;
+  };
+}
+
 /** Like `startServer`. @param firstMembers enables members that are not listed in `peers`. Only a new folder stores these names. */
 export async function startEmbedded<V, O, R>(
   options: ServerOptions,
@@ -275,106 +209,55 @@ export async function startEmbedded<V, O, R>(
   firstMembers?: readonly string[],
   isRestoring = false,
 ): Promise<Started<V, O, R>> {
+  const isLibraryMember = firstMembers !== undefined;
   checkOptions(options);
   // A member of the library may prefer a source that joins later.
-  const stranger = firstMembers === undefined ? options.syncFrom?.find((name) => options.peers[name] === undefined) : undefined;
-  if (stranger !== undefined)
-    throw new OptionError(`the sync source ${stranger} is not among the servers: ${Object.keys(options.peers).join(', ')}`);
+  if (!isLibraryMember) checkSources(options);
   if (options.bootstrap === false && !isRestoring) forbidFounding(options, firstMembers);
-  const { self, peers: addresses, key } = options;
-  const emit = eventLog(self, options.log);
-  const closing = new Closing();
+  const emit = eventLog(options.self, options.log);
+  const warn = (reason: string, event: string): void => emit({ level: 'warn', event, reason });
+  const closers: (() => Promise<void> | void)[] = [];
+  const closeAll = async (): Promise<void> => {
+    for (const close of closers.splice(0).reverse()) await close();
+  };
   try {
-    const { asked, defaults } = agreement(options);
-    const first = firstMembers && { members: firstMembers.toSorted().join(',') };
-    const store = await openDataFolder(
-      options.data,
-      { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined, isRestoring },
-      (reason, event) => emit({ level: 'warn', event, reason }),
-    );
-    let running: Embedded<V, O, R> | undefined;
-    closing.add(() => closeFolder(store, running?.control.disk.isStalled === true, emit));
+    const owner = { name: options.self, ...agreement(options, firstMembers), isComplete: isLibraryMember, isRestoring };
+    const store = await openDataFolder(options.data, owner, warn);
+    let server: LockstepServer<V, O, R> | undefined;
+    closers.push(() => closeFolder(store, server?.control.disk.isStalled === true, emit));
     // A member shares its thread with the user's program, which must go on if the disk stalls.
-    if (first !== undefined) store.disk.neverBlock();
-    const { store: id, agreed } = store.identity;
+    if (isLibraryMember) store.disk.neverBlock();
+    const { agreed } = store.identity;
     checkProtocol(options, agreed);
     checkMembers(options, firstMembers ?? [], store.identity);
-    const clusterId = (): string => store.identity.clusterId ?? '';
-    const directory = new Directory(store, addresses, first !== undefined);
-    const party: Party = { self, store: id, joined: true, agreed, clusterId, memory: directory, ...(key && { key: keyFrom(key) }) };
-    const problems = new ConnectionProblems(emit, (name) => Object.hasOwn(addresses, name) || directory.addressOf(name) !== undefined);
-    const peers = connect(
-      options,
-      directory,
-      party,
-      () => running,
-      (who, why) => problems.add(who, why),
-    );
-    closing.add(() => peers.close());
-    await peers.listen(addressOf(options.listen ?? addresses[self] ?? ''));
-    await join(options, store, party, peers, emit);
-    const trace =
-      options.trace === undefined
-        ? undefined
-        : openTraceFile(options.trace, (error) =>
-            emit({ level: 'warn', event: 'trace-ended', reason: `the trace log ends here: ${error}` }),
-          );
-    if (trace !== undefined) closing.add(() => trace.close());
-    const listed = settingsFor(options, agreed, `${self}.${randomUUID()}`);
+
+    const connections = new Connections(options, store, isLibraryMember, emit);
+    closers.push(() => connections.peers.close());
+    await connections.peers.listen(addressOf(options.listen ?? options.peers[options.self] ?? ''));
+    await connections.join(options, store, emit);
+
+    const traceEnded = (error: unknown): void => warn(`the trace log ends here: ${error}`, 'trace-ended');
+    const trace = options.trace === undefined ? undefined : openTraceFile(options.trace, traceEnded);
+    if (trace !== undefined) closers.push(() => trace.close());
+    const listed = settingsFor(options, agreed, `${options.self}.${randomUUID()}`);
     const servers = [...new Set([...listed.servers, ...listed.members])].toSorted();
-    const settings = first === undefined ? listed : { ...listed, servers, acceptsUnlisted: true, followerReads: true };
+    const settings = isLibraryMember ? { ...listed, servers, acceptsUnlisted: true, followerReads: true } : listed;
     let fail = (_: Error): void => {};
     const failed = new Promise<Error>((resolve) => {
       fail = resolve;
     });
-    const world: World = {
-      ...realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail),
-      chunks: store.chunks,
-      upgraded: () => store.raiseFormat(),
-      introduce: (name, address) => directory.introduce(name, address),
-      leads: (term, voters) => directory.leads(term, voters),
-      clusterId: () => store.identity.clusterId,
-    };
-    const server = create(app, options, settings, store, world, trace);
-    running = server;
-    closing.add(() => new Promise((done) => server.stop(done)));
-    const isConnected = (name: string): boolean => peers.isThere(name);
-    const monitor = new Monitor({
-      status: () => server.status(),
-      control: server.control,
-      measureSpace: () => spaceOf(options.data),
-      whyUnreachable: (name) =>
-        isConnected(name) ? undefined : (problems.recent(name) ?? 'the connection was closed, or cannot be opened'),
-      emit,
-    });
-    closing.add(() => server.control.inquiries.abandon());
-    closing.add(() => monitor.close());
-    let hasFailed = false;
-    server.onFailure((error) => {
-      hasFailed = true;
-      try {
-        if (error instanceof SecondClusterError) store.markSecondCluster(error.message);
-      } catch (cause) {
-        error.message += `. Do not restart ${self}, because that file could not be written: ${cause}`;
-      }
-      monitor.failed(error);
-    });
-    directory.serve(peers, server);
-    peers.dial(party);
+    server = create(app, settings, agreed.protocol, worldOf(store, connections, fail), trace);
+    const { turns, control } = server;
+    closers.push(() => new Promise((done) => turns.stop(done)));
+
+    const monitor = startMonitor(server, store, connections, emit);
+    closers.push(() => control.inquiries.abandon());
+    closers.push(() => monitor.close());
+    connections.serve(server);
     await untilLoaded(server, options.signal);
-    let stopping: Promise<void> | undefined;
-    const stop = (halt = (): void => {}, isIdle = (): boolean => true): Promise<void> => {
-      stopping ??= prepareStop({ server, control: server.control, isConnected, hasFailed: () => hasFailed, emit }, { halt, isIdle })
-        .finally(() => closing.run())
-        .then(() => {
-          // From now on the result is `stopped`, so that callers who retry after `timeout` give up.
-          server.control.isRefusing = false;
-        });
-      return stopping;
-    };
-    return { server, directory, monitor, store, problemWith: (name) => problems.recent(name), failed, stop };
+    return { server, connections, monitor, store, failed, stop: stopperOf(server, connections.peers, emit, closeAll) };
   } catch (error) {
-    await closing.run();
+    await closeAll();
     throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${options.data}: ${error.message}`) : error;
   }
 }

@@ -14,48 +14,10 @@ import { assert } from '../../core/index.ts';
 import type { Condense, MachineAt } from '../../replica/contract/runnable.ts';
 import { type Application, ApplyError, type EmbeddedApplication, UnreadableError } from './application.ts';
 import { decodeBatch } from './batch.ts';
-import type { Restorer } from './chunks/loader.ts';
 import { DivergenceError } from './digests/digester.ts';
 import type { Journal } from './digests/journal.ts';
-import { BaseReader, type Counted, readTexts, textsOf } from './snapshot-format.ts';
+import { BaseReader, type Counted, readTexts, textsOf, type Restorer } from './snapshot-format.ts';
 import { runAll, type Steps } from './world/steps.ts';
-
-/**
- * One group's state machine on one server. It applies committed entries to the application, and executes each client command once
- * (spec/client/ClientSessions.tla).
- */
-export interface Replicated<O, R, V = unknown> {
-  /** The index of the last applied log entry. */
-  applied(): number;
-  /** The application's current state. */
-  value(): V;
-  /** The number of client entries applied so far. */
-  commands(): number;
-  sessions(): number;
-  /**
-   * Applies the next log entry, and returns the replies that a leader sends. `value` is `undefined` for the protocol's own entries.
-   * @throws UnreadableError, ApplyError
-   */
-  apply(value: string | undefined): readonly Reply<R>[];
-  /** Like `apply`. Until the last step, the state must be neither saved nor replaced, because the application may change it in place. */
-  applyInSteps(value: string | undefined): Steps<readonly Reply<R>[]>;
-  /** For a log with gaps, which may lack registrations and shifts the ids of sessions: from now on, a command is executed whatever its session. */
-  acceptUnknownSessions(): void;
-  /** The state with its sessions. Later commands do not change it, unless the application changes its state in place. */
-  current(): Counted<V, R>;
-  /** Replaces the state with a whole snapshot. @throws Error if the application cannot load it */
-  install(at: MachineAt): void;
-  /** Starts to load a snapshot in chunks. @param fromLive whether to start from the current state instead of a base */
-  restorer(fromLive: boolean): Restorer;
-  /** The latest time in the log. */
-  time(): number;
-  /** See `Application.isEarly`. */
-  isEarly(op: O, time: number): boolean;
-  /** @param time the current time of the log's clock */
-  query(op: O, time?: number): R;
-  /** Returns the stored reply if the request was executed before (ClientSessions!TableReplies). */
-  tableReply(request: LoggedRequest<O>): Reply<R> | undefined;
-}
 
 function configOf<V, O, R>(app: Application<V, O, R>, timeout: number): SessionConfig<V, O, R> {
   return { machine: app.machine, timeout, filters: true };
@@ -80,7 +42,11 @@ function withSessionOf<V, O, R>(machine: Machine<V, R>, entry: Entry<O>): Machin
   return { ...machine, sessions: { ...machine.sessions, [entry.client]: session } };
 }
 
-class StateMachine<V, O, R> implements Replicated<O, R, V> {
+/**
+ * One group's state machine on one server. It applies committed entries to the application, and executes each client command once
+ * (spec/client/ClientSessions.tla).
+ */
+export class Replicated<V, O, R> {
   private readonly app: EmbeddedApplication<V, O, R>;
   private readonly config: SessionConfig<V, O, R>;
   /** The state machine after the entry at index `last`. */
@@ -89,20 +55,24 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
   private readonly journal: Journal<V, R> | undefined;
   private acceptsUnknown = false;
 
-  constructor(app: Application<V, O, R>, timeout: number, journal: Journal<V, R> | undefined) {
+  /** @param timeout milliseconds after which a session without a command expires */
+  constructor(app: Application<V, O, R>, timeout: number, journal?: Journal<V, R>) {
     [this.app, this.journal] = [app, journal];
     this.config = configOf(app, timeout);
     this.live = { machine: InitMachine(this.config), count: 0 };
   }
 
+  /** The index of the last applied log entry. */
   applied(): number {
     return this.last;
   }
 
+  /** The application's current state. */
   value(): V {
     return this.live.machine.value;
   }
 
+  /** The number of client entries applied so far. */
   commands(): number {
     return this.live.count;
   }
@@ -111,14 +81,20 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
     return Object.keys(this.live.machine.sessions).length;
   }
 
+  /** The latest time in the log. */
   time(): number {
     return this.live.machine.time;
   }
 
+  /**
+   * Applies the next log entry, and returns the replies that a leader sends. `value` is `undefined` for the protocol's own entries.
+   * @throws UnreadableError, ApplyError
+   */
   apply(value: string | undefined): readonly Reply<R>[] {
     return runAll(this.applyInSteps(value));
   }
 
+  /** Like `apply`. Until the last step, the state must be neither saved nor replaced, because the application may change it in place. */
   *applyInSteps(value: string | undefined): Steps<readonly Reply<R>[]> {
     const entries = value === undefined ? [] : entriesOf(this.app, value, this.last + 1);
     const replies: Reply<R>[] = [];
@@ -127,34 +103,41 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
     return replies;
   }
 
+  /** For a log with gaps, which may lack registrations and shifts the ids of sessions: from now on, a command is executed whatever its session. */
   acceptUnknownSessions(): void {
     this.acceptsUnknown = true;
   }
 
+  /** See `Application.isEarly`. */
   isEarly(op: O, clock: number): boolean {
     const { value, time: known } = this.live.machine;
     return this.app.isEarly?.(value, op, known, Math.max(known, clock)) === true;
   }
 
+  /** @param time the current time of the log's clock */
   query(op: O, clock = 0): R {
     const { value, time: known } = this.live.machine;
     return this.app.machine.query(value, op, Math.max(known, clock));
   }
 
+  /** Returns the stored reply if the request was executed before (ClientSessions!TableReplies). */
   tableReply(request: LoggedRequest<O>): Reply<R> | undefined {
     return TableReplies(this.live.machine, request);
   }
 
+  /** The state with its sessions. Later commands do not change it, unless the application changes its state in place. */
   current(): Counted<V, R> {
     return this.live;
   }
 
+  /** Replaces the state with a whole snapshot. @throws Error if the application cannot load it */
   install({ index, machine }: MachineAt): void {
     const { start = { machine: InitMachine(this.config), count: 0 }, batches } = readTexts(this.app, machine);
     this.live = batches.reduce((at, value) => runAll(this.execute(at, entriesOf(this.app, value), [])), start);
     this.last = index;
   }
 
+  /** Starts to load a snapshot in chunks. @param fromLive whether to start from the current state instead of a base */
   restorer(fromLive: boolean): Restorer {
     const { app } = this;
     const execute = this.execute.bind(this);
@@ -180,7 +163,8 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
         return from + entries.length;
       },
       finish: (index) => {
-        [this.live, this.last] = [restored(), index];
+        this.live = restored();
+        this.last = index;
       },
     };
   }
@@ -223,18 +207,10 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
   }
 }
 
-/**
- * Creates a state machine in its initial state.
- * @param timeout milliseconds after which a session without a command expires
- */
-export function replicated<V, O, R>(app: Application<V, O, R>, timeout: number, journal?: Journal<V, R>): Replicated<O, R, V> {
-  return new StateMachine(app, timeout, journal);
-}
-
 /** Returns a function that compacts a snapshot by replaying all of it. This is slow, so a running server uses its live state instead. */
 export function condenser<V, O, R>(app: Application<V, O, R>, timeout: number): Condense {
   return (machine) => {
-    const replay = replicated(app, timeout);
+    const replay = new Replicated(app, timeout);
     replay.install({ index: 0, machine });
     return textsOf(app, replay.current());
   };

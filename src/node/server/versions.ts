@@ -42,7 +42,7 @@ interface Parts<V, O> {
   readonly world: Pick<World, 'now' | 'upgraded'>;
   /** The record that is on the disk. */
   readonly stored: string | undefined;
-  readonly groups: () => readonly (CensusGroup & { current(): { readonly value: V } })[];
+  readonly groups: () => readonly (CensusGroup & { readonly machine: { value(): V } })[];
   readonly send: (to: string, envelope: Envelope) => void;
 }
 
@@ -80,17 +80,19 @@ export class Versions<V, O> {
    */
   heard(from: string, envelope: Envelope): boolean {
     const { formats } = envelope;
-    const client = envelope.kind === 'reply' ? envelope.reply.client : envelope.kind === 'refusal' ? envelope.client : undefined;
+    const isProbed =
+      (envelope.kind === 'reply' && envelope.reply.client === this.client) ||
+      (envelope.kind === 'refusal' && envelope.client === this.client);
     const known = this.peers.get(from);
     if (formats !== undefined) {
       this.enable(formats[1]);
       const supports = read.index(envelope.supports) ?? this.beforeBreak(formats[0]);
       if (known?.announces !== true || known.supports !== supports) this.peers.set(from, { supports, announces: true });
-    } else if (client === this.client) this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
+    } else if (isProbed) this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
     // A server that has stopped announcing was downgraded.
     else if (known?.announces !== false) this.peers.set(from, SILENT);
     this.unheard.delete(from);
-    return client === this.client || this.census.heard(from, envelope);
+    return isProbed || this.census.heard(from, envelope);
   }
 
   /** The latest format that this server knows and the one that it has enabled. Every envelope carries them. */
@@ -182,7 +184,7 @@ export class Versions<V, O> {
   /** Releases without log formats may have written data of a later format, which every member must support anyway. */
   private followData(): void {
     const { formats, groups } = this.p;
-    if (this.enabled < formats.latest) for (const group of groups()) this.enable(formats.ofValue(group.current().value));
+    if (this.enabled < formats.latest) for (const group of groups()) this.enable(formats.ofValue(group.machine.value()));
     this.update();
   }
 

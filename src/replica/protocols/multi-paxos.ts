@@ -11,7 +11,6 @@ import {
   type MembershipRequest,
   type MultiPaxosConfig,
   type MultiPaxosDurable,
-  type MultiPaxosEvent,
   type MultiPaxosInput,
   type MultiPaxosMessage,
   type MultiPaxosState,
@@ -67,18 +66,6 @@ function isListener(c: MultiPaxosConfig, s: MultiPaxosState, j: string): boolean
   return Newest(c, s).learners.includes(j) || Electorates(c, s).some((voters) => voters.includes(j));
 }
 
-function eventOf(event: ReplicaEvent<MultiPaxosMessage> | NewVoters): MultiPaxosEvent | undefined {
-  switch (event.type) {
-    case 'TakeSnapshot':
-      return { type: event.type, ...(event.machine && { machine: event.machine }) };
-    // A handover is a single message, so there is nothing to abort.
-    case 'AbortTransfer':
-      return undefined;
-    default:
-      return event;
-  }
-}
-
 /**
  * Handles an event, and drops proposals and heartbeats to non-members, which is safe because any message may be lost. Prepare requests
  * still go to every known server, so that a removed leader learns about the new ballot.
@@ -89,9 +76,9 @@ function step(
   s: MultiPaxosState,
   event: ReplicaEvent<MultiPaxosMessage> | NewVoters,
 ): Taken<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput> {
-  const translated = eventOf(event);
-  if (translated === undefined) return { state: s, send: none(), taken: none() };
-  const result = handleEvent(c, self, s, translated);
+  // A handover is a single message, so there is nothing to abort.
+  if (event.type === 'AbortTransfer') return { state: s, send: none(), taken: none() };
+  const result = handleEvent(c, self, s, event);
   const { state, send } = result;
   if (send.length === 0 || Newest(c, state).voters.length === c.replicas.length) return result;
   // The state before the step counts too, so that a replica is told when it has lost its vote.

@@ -89,16 +89,6 @@ function changed(before: Readonly<Record<string, unknown>>, after: Readonly<Reco
   return Object.fromEntries(Object.entries(after).filter(([name, value]) => compare(before[name], value) !== 0));
 }
 
-/** Returns the message to log with an action: the message that it handles, or for `UpdateTerm` the message that carried the term. */
-function ofMessage<C, S, M, I extends Tagged>(
-  traced: Traced<C, S, M, I>,
-  input: I,
-  received: M | undefined,
-): Readonly<Record<string, unknown>> {
-  const m = input.type === 'UpdateTerm' ? received : traced.handled(input);
-  return m === undefined ? {} : { m: traced.message(m) };
-}
-
 /** Creates a tracer, and queues the log's header. */
 export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings<C, S, M, I>): Tracer<S, M, I> {
   const { self, groups, traced, act, write } = settings;
@@ -130,7 +120,9 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
     const c = configs[group];
     if (c === undefined) return;
     const actionOf = (input: I): Readonly<Record<string, unknown>> => {
-      return { g: group, turn, action: input.type, ...traced.parameters(c, input), ...ofMessage(traced, input, received) };
+      // `UpdateTerm` handles no message, so it is logged with the one that carried the term.
+      const m = input.type === 'UpdateTerm' ? received : traced.handled(input);
+      return { g: group, turn, action: input.type, ...traced.parameters(c, input), ...(m !== undefined && { m: traced.message(m) }) };
     };
     actions(c, before, taken, actionOf);
     // If the message was handled, no other action is expected.

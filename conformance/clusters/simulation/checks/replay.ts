@@ -2,10 +2,10 @@ import type { EmbeddedApplication } from '../../../../src/node/server/applicatio
 import { decodeBatch } from '../../../../src/node/server/batch.ts';
 import { anyDifference } from '../../../../src/node/server/json.ts';
 import type { Counted } from '../../../../src/node/server/snapshot-format.ts';
-import { type Replicated, replicated } from '../../../../src/node/server/state-machine.ts';
 import { isSameData } from './disk.ts';
 import { ensure, type Findings } from './findings.ts';
 import type { ReadRounds } from './reads.ts';
+import { Replicated } from '../../../../src/node/server/state-machine.ts';
 
 /**
  * Applies a group's committed entries to one more state machine, which never crashes and never loads a snapshot. The servers' states and the clients'
@@ -53,7 +53,7 @@ export function startingWith<V, O, R>(app: EmbeddedApplication<V, O, R>, init: V
 export class Replay<V, O, R> {
   private readonly p: Parts<V, O, R>;
   private readonly app: EmbeddedApplication<V, O, R>;
-  private readonly machine: Replicated<O, R, V>;
+  private readonly machine: Replicated<V, O, R>;
   /** The state after each index, as JSON, because an application may change its state in place. */
   private readonly states: string[] = [];
   private readonly values: (string | undefined)[] = [];
@@ -79,7 +79,7 @@ export class Replay<V, O, R> {
       for (const [n, result] of p.subject.results(next.response).entries()) this.executed(tickets[n] ?? -1, result);
       return next;
     };
-    this.machine = replicated({ ...app, machine: { ...machine, execute } }, p.sessionTimeout);
+    this.machine = new Replicated({ ...app, machine: { ...machine, execute } }, p.sessionTimeout);
   }
 
   /** Applies the next committed entry. @throws Violation */
@@ -108,7 +108,7 @@ export class Replay<V, O, R> {
 
   /** Whether the first committed entries, followed by these others, give this state. */
   leadsTo(committed: number, others: readonly (string | undefined)[], value: V): boolean {
-    const machine = replicated(this.newApp(), this.p.sessionTimeout);
+    const machine = new Replicated(this.newApp(), this.p.sessionTimeout);
     for (const entry of [...this.values.slice(0, committed), ...others]) machine.apply(entry);
     const [expected, found] = [machine.value(), value].map((one) => JSON.stringify(this.p.subject.contents(one, machine.time())));
     return isSameData(expected, found);

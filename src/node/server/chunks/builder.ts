@@ -1,9 +1,8 @@
 import { assert } from '../../../core/index.ts';
 import { type Applied, type Base, type Chunk, type Commands, endOf, type Files, type Manifest, total } from './manifest.ts';
 import { ChunkWriter, type WriterParts } from './writer.ts';
+import { MAX_VALUES } from '../snapshot-format.ts';
 
-/** A snapshot is due after this many values, however short they are, because updating a log copies lists whose size grows with it. */
-export const MAX_VALUES = 5000;
 /** The base is rebuilt when the files are longer than a new base would be, by this share. That bounds the folder's size. */
 const MAX_WASTE = 0.25;
 /**

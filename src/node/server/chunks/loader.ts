@@ -1,6 +1,7 @@
 import type { World } from '../world/world.ts';
 import type { Chunks, Guard } from './chunks.ts';
 import type { Chunk, Manifest } from './manifest.ts';
+import { type Restorer } from '../snapshot-format.ts';
 
 /**
  * A step ends after this many milliseconds. The server handles messages between steps, so shorter steps would mean more turns and disk writes. A server
@@ -10,16 +11,6 @@ import type { Chunk, Manifest } from './manifest.ts';
 const STEP = { time: 20, shortTime: 8, length: 2 ** 19 } as const;
 /** This many chunks are read while an earlier one is being loaded. */
 const READ_AHEAD = 2;
-
-/** Builds a state machine from the lines of a snapshot. */
-export interface Restorer {
-  /** Takes the next line of the base. */
-  addBase(line: string): void;
-  /** Executes those commands of a log value that the machine lacks, one at a time, and returns the position after the value. */
-  addCommands(value: string, from: number): Generator<undefined, number>;
-  /** Makes the result the live state. */
-  finish(index: number): void;
-}
 
 interface Parts {
   readonly chunks: Chunks;

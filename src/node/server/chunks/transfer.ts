@@ -2,6 +2,7 @@ import type { ChunkEnvelope, FetchEnvelope } from '../world/envelope.ts';
 import type { World } from '../world/world.ts';
 import type { Chunks } from './chunks.ts';
 import { type Chunk, chunksOf, type Files, type Manifest, onOwnFiles, total } from './manifest.ts';
+import { type Receiving } from '../server.ts';
 
 /** The most chunks that are requested but not yet durable. They must fit into a connection's queue, so groups with the same sender take turns. */
 const WINDOW = 4;
@@ -18,14 +19,6 @@ export interface Offer {
   isOutdated(): boolean;
   /** Passes the message to the protocol, with a manifest of the same state. */
   deliver(manifest: Manifest): void;
-}
-
-/** The progress of a transfer. */
-export interface Receiving {
-  readonly from: string;
-  /** How many bytes of the snapshot are on this server's disk, out of `total`. */
-  readonly bytes: number;
-  readonly total: number;
 }
 
 interface Parts {

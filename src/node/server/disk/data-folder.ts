@@ -79,7 +79,7 @@ export class IdentityStore {
 export class DataFolder extends IdentityStore {
   readonly disk: LogDisk;
   readonly chunks: ChunkFolder;
-  private readonly folder: string;
+  readonly folder: string;
   private readonly unlock: () => Promise<void>;
   /** The name of the identity's file. */
   private file: string;

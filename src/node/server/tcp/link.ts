@@ -27,7 +27,7 @@ export interface LinkOptions {
   readonly party: Party;
   readonly to: string;
   readonly address: Address;
-  readonly tls?: SecureContext;
+  readonly tls: SecureContext | undefined;
   /** The handshake has succeeded. */
   met(wantsDirectory: boolean): void;
   /** The peer has refused this server, or failed to authenticate. The link will retry. */

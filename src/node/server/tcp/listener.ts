@@ -10,7 +10,7 @@ export const MAX_STRANGERS = 256;
 
 export interface ListenerOptions {
   readonly party: Party;
-  readonly tls?: TlsOptions;
+  readonly tls?: TlsOptions | undefined;
   /** Returns a refusal for an authenticated server, or `undefined` to accept it. */
   meet(visitor: Visitor): string | undefined;
   /** A server has completed the handshake. */

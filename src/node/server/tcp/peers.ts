@@ -2,9 +2,9 @@ import { createSecureContext } from 'node:tls';
 import { parsed } from '../../../replica/records.ts';
 import { decodeEnvelopes, type Envelope } from '../world/envelope.ts';
 import { FrameError } from './frames.ts';
-import type { Party, Visitor } from './handshake.ts';
+import type { Party } from './handshake.ts';
 import { type Address, Link, TIMES } from './link.ts';
-import { Listener } from './listener.ts';
+import { Listener, type ListenerOptions } from './listener.ts';
 import { Sender } from './sender.ts';
 
 /** The contents of three PEM files: the server's certificate, its private key, and the certificate of the cluster's CA. */
@@ -14,17 +14,12 @@ export interface Certificates {
   readonly ca: string;
 }
 
-interface PeersOptions {
-  readonly party: Party;
+interface PeersOptions extends Pick<ListenerOptions, 'party' | 'meet' | 'broken'> {
   readonly others: Readonly<Record<string, Address>>;
-  readonly tls?: Certificates;
-  /** Returns a refusal for an authenticated server, or `undefined` to accept it. */
-  meet(visitor: Visitor): string | undefined;
+  readonly tls?: Certificates | undefined;
   receive(from: string, envelopes: readonly Envelope[]): void;
   /** The directory that servers exchange before any message (see ../directory.ts). `text` returns a JSON object. */
   readonly directory?: { readonly isOpen: boolean; text(): string; merge(from: string, data: unknown): void };
-  /** Reports a problem with a connection. `who` is a name or an address. */
-  broken(who: string, why: string): void;
 }
 
 /** Another server has refused this one. */
@@ -54,15 +49,11 @@ export class Peers {
 
   constructor(options: PeersOptions) {
     this.options = options;
-    const { party, tls, meet, broken } = options;
-    const listenerOptions = {
-      party,
-      meet,
-      broken,
-      met: (name: string) => this.links.get(name)?.hurry(),
-      receive: (from: string, body: Buffer) => this.take(from, parsed(body.toString())),
-    };
-    this.listener = new Listener(tls === undefined ? listenerOptions : { ...listenerOptions, tls });
+    this.listener = new Listener({
+      ...options,
+      met: (name) => this.links.get(name)?.hurry(),
+      receive: (from, body) => this.take(from, parsed(body.toString())),
+    });
     this.beating = setInterval(() => this.beat(), TIMES.beat);
   }
 
@@ -143,7 +134,8 @@ export class Peers {
 
   /** Sends the directory if it is due. If the link is full, it drops other messages too, so none can overtake the directory. */
   private inform(to: string): void {
-    const [link, { directory }] = [this.links.get(to), this.options];
+    const { directory } = this.options;
+    const link = this.links.get(to);
     if (directory === undefined || this.withoutDirectory.has(to)) return;
     if (link?.isFull() === false && this.uninformed.delete(to)) link.send(directory.text());
   }
@@ -152,7 +144,7 @@ export class Peers {
   private link(party: Party, told: Told): (to: string, address: Address) => void {
     this.hangUp();
     const { others, tls, broken } = this.options;
-    const secure = tls === undefined ? {} : { tls: createSecureContext(tls) };
+    const secure = tls === undefined ? undefined : createSecureContext(tls);
     const connect = (to: string, address: Address): void => {
       const met = (wantsDirectory: boolean): void => {
         if (wantsDirectory || this.options.directory?.isOpen === true) this.withoutDirectory.delete(to);
@@ -161,15 +153,8 @@ export class Peers {
         this.inform(to);
         told.met();
       };
-      const link = new Link({
-        party,
-        to,
-        address,
-        ...secure,
-        met,
-        refused: (why) => told.refused(to, why),
-        broken: (why) => broken(to, why),
-      });
+      const refused = (why: string): void => told.refused(to, why);
+      const link = new Link({ party, to, address, tls: secure, met, refused, broken: (why) => broken(to, why) });
       this.links.get(to)?.close();
       this.links.set(to, link);
       this.senders.set(to, new Sender(link));

@@ -96,6 +96,8 @@ export type Envelope = (
 ) &
   Announcement;
 
+export type Send = (to: string, envelope: Envelope) => void;
+
 const isIndex = (x: unknown): x is number => Number.isSafeInteger(x) && Number(x) >= 0;
 
 const isPairOrAbsent = (x: unknown): boolean => x === undefined || (Array.isArray(x) && isIndex(x[0]) && isIndex(x[1]));

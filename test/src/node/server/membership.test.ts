@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Embedded } from '../../../../src/node/server/create-server.ts';
+import type { LockstepServer } from '../../../../src/node/server/create-server.ts';
 import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { type Add, type Counters, threeServers } from '../cluster.ts';
 
@@ -8,7 +8,7 @@ it.each(PROTOCOLS)('a learner on a slow link is promoted to voter while clients 
   const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { servers, acceptsUnlisted: true, snapshotSize: 1e6 }));
   for (const name of servers) cluster.delays.set(`${name} n4`, 15).set(`n4 ${name}`, 15);
   cluster.run(2000);
-  const leader = cluster.servers.get(cluster.leader() ?? '') as Embedded<Counters, Add, number>;
+  const leader = cluster.servers.get(cluster.leader() ?? '') as LockstepServer<Counters, Add, number>;
   let [written, state] = [0, ''];
   const write = (): void =>
     leader.submit({ key: 'a', n: 1 }, () => {
@@ -32,7 +32,7 @@ it('when two callers ask to remove the same voter, neither is told that it succe
   const cluster = withProtocol('raft', (runnable) => threeServers(runnable, { members, servers: members, acceptsUnlisted: true }));
   cluster.run(2000);
   const name = cluster.leader() ?? '';
-  const leader = cluster.servers.get(name) as Embedded<Counters, Add, number>;
+  const leader = cluster.servers.get(name) as LockstepServer<Counters, Add, number>;
   cluster.latency = 20;
   const states: string[] = [];
   for (let n = 0; n < 2; n++) leader.pursue({ be: 'removed', name: name === 'n1' ? 'n2' : 'n1' }, ({ state }) => states.push(state));

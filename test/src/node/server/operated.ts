@@ -1,6 +1,6 @@
 /** A test cluster with access to what a planned stop and the readiness check use. Its clock also drives their promises. */
 
-import type { Embedded } from '../../../../src/node/server/create-server.ts';
+import type { LockstepServer } from '../../../../src/node/server/create-server.ts';
 import type { ServerEvent } from '../../../../src/node/server/events.ts';
 import { prepareStop } from '../../../../src/node/server/planned-stop.ts';
 import type { Result, Settings } from '../../../../src/node/server/server.ts';
@@ -31,8 +31,8 @@ export class Operated {
     return NAMES.filter((name) => name !== this.leader);
   }
 
-  server(name: string): Embedded<Counters, Add, number> {
-    return this.cluster.servers.get(name) as Embedded<Counters, Add, number>;
+  server(name: string): LockstepServer<Counters, Add, number> {
+    return this.cluster.servers.get(name) as LockstepServer<Counters, Add, number>;
   }
 
   /** Starts a client for each key on each server. A client writes until its first failure. */

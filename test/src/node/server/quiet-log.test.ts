@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { quietLog } from '../../../../src/node/server/start.ts';
+import { quietLog } from '../../../../src/node/server/connections.ts';
 
 afterEach(() => void vi.useRealTimers());
 

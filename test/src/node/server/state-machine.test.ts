@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../../src/client/index.ts';
 import { decodeBatch, encodeBatch, encodeEntry } from '../../../../src/node/server/batch.ts';
 import { SnapshotTexts } from '../../../../src/node/server/snapshot-format.ts';
-import { condenser, type Replicated, replicated } from '../../../../src/node/server/state-machine.ts';
-import { type Add, counters } from '../cluster.ts';
+import { condenser, Replicated } from '../../../../src/node/server/state-machine.ts';
+import { type Add, counters, type Counters } from '../cluster.ts';
 
 const TIMEOUT = 1_000_000;
 
@@ -30,7 +30,7 @@ const values = fc.array(
   { maxLength: 12 },
 );
 
-function state(m: Replicated<Add, number>): unknown {
+function state(m: Replicated<Counters, Add, number>): unknown {
   return [m.applied(), m.commands(), m.sessions(), m.query({ key: 'a', n: 0 }), m.query({ key: 'b', n: 0 })];
 }
 
@@ -53,7 +53,7 @@ describe('a batch', () => {
 
 /** A state machine that builds whole snapshots. */
 function withTexts() {
-  const m = replicated(counters, TIMEOUT);
+  const m = new Replicated(counters, TIMEOUT);
   const texts = new SnapshotTexts(counters);
   const [apply, install] = [m.apply.bind(m), m.install.bind(m)];
   return Object.assign(m, {
@@ -84,7 +84,7 @@ describe('a replicated state machine', () => {
     const deeds = fc.array(fc.tuple(values, fc.constantFrom('none', 'piece', 'pieces', 'snapshot', 'restart')), { maxLength: 12 });
     fc.assert(
       fc.property(deeds, (all) => {
-        const reference = replicated(counters, TIMEOUT);
+        const reference = new Replicated(counters, TIMEOUT);
         let one = withTexts();
         let machine: readonly string[] = [];
         for (const [log, deed] of all) {
@@ -150,7 +150,7 @@ describe('a replicated state machine', () => {
   });
 
   it("applying a committed entry that cannot be decoded throws an error that names the entry's index", () => {
-    const m = replicated(counters, TIMEOUT);
+    const m = new Replicated(counters, TIMEOUT);
     expect([m.apply(undefined), m.applied(), m.commands()]).toEqual([[], 1, 0]);
     expect(() => m.apply('garbage')).toThrow('committed entry 2 has a command that this version cannot decode');
     expect(m.applied()).toBe(1);
@@ -164,7 +164,7 @@ describe('a replicated state machine', () => {
       '{"count":1,"time":0,"sessions":{"x":{}},"pieces":0}',
       '{"count":1,"time":0,"sessions":{},"pieces":1}',
     ]) {
-      expect(() => replicated(counters, TIMEOUT).install({ index: 3, machine: [text] })).toThrow(
+      expect(() => new Replicated(counters, TIMEOUT).install({ index: 3, machine: [text] })).toThrow(
         'a snapshot is not one of this application',
       );
     }

@@ -4,9 +4,9 @@ import { expectLockstep } from '../../../../../conformance/workflows/vitest/inde
 import type { Application } from '../../../../../src/node/server/application.ts';
 import { encodeBatch, encodeEntry } from '../../../../../src/node/server/batch.ts';
 import { replay } from '../../../../../src/node/server/salvage.ts';
-import { replicated } from '../../../../../src/node/server/state-machine.ts';
 import { runAll } from '../../../../../src/node/server/world/steps.ts';
 import { asGiven } from '../../../../../src/core/assert.ts';
+import { Replicated } from '../../../../../src/node/server/state-machine.ts';
 
 const [GAP, REGISTER] = [-1, 0];
 
@@ -36,7 +36,7 @@ function valueFor(entry: number): string | undefined {
 }
 
 function restored({ log, commit, MayHaveGaps }: Survivor): readonly number[] {
-  const machine = replicated(app, 1000);
+  const machine = new Replicated(app, 1000);
   const replica = { view: () => ({ commit, last: log.length }), value: (index: number) => valueFor(log[index - 1] ?? GAP) };
   runAll(replay(asGiven(replica), machine, MayHaveGaps));
   return machine.value();

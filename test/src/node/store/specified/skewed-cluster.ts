@@ -29,7 +29,7 @@ export class SkewedCluster {
     return this.cluster.leader() ?? expect.fail('no server leads');
   }
 
-  get machines(): readonly Replicated<StoreOp, KvResponse, Store>[] {
+  get machines(): readonly Replicated<Store, StoreOp, KvResponse>[] {
     return NAMES.map((name) => this.group(name).machine);
   }
 

@@ -1,0 +1,116 @@
+import { isMember } from '../../replica/outsiders.ts';
+import { type LockstepServer } from './create-server.ts';
+import { Directory } from './directory.ts';
+import { type DataFolder } from './disk/data-folder.ts';
+import { StoreError } from './disk/identity.ts';
+import { type Emit } from './events.ts';
+import { addressOf, type ServerOptions } from './options.ts';
+import { keyFrom } from './tcp/frames.ts';
+import type { Party } from './tcp/handshake.ts';
+import { Peers, RefusedError } from './tcp/peers.ts';
+
+/** The maximum number of distinct messages per `pause`. */
+const MAX_MESSAGES = 1000;
+
+/**
+ * Wraps a log so that repeated messages are suppressed. Otherwise every reconnection would repeat its error, and anyone who can reach the port could
+ * fill the disk.
+ * @param pause milliseconds until the same message is logged again
+ */
+export function quietLog(log: (message: string) => void, pause: number): (message: string) => void {
+  const said = new Map<string, number>();
+  return (message) => {
+    const now = performance.now();
+    for (const [old, at] of said) {
+      if (now - at < pause) break;
+      said.delete(old);
+    }
+    if (said.has(message) || said.size >= MAX_MESSAGES) return;
+    said.set(message, now);
+    log(message);
+  };
+}
+
+const WAITING_MS = 3000;
+const QUIET_MS = 60_000;
+
+type Receiver = Pick<LockstepServer<unknown, unknown, unknown>, 'receive' | 'status' | 'meet' | 'fail'>;
+
+/** A server's connections, with the directory that admits them and the latest problem of each. */
+export class Connections {
+  readonly directory: Directory;
+  readonly peers: Peers;
+  private readonly party: Party;
+  private readonly problems: Map<string, { readonly why: string; readonly at: number }> = new Map();
+  /** Messages are dropped until it is set. */
+  private server: Receiver | undefined;
+
+  /** @param isOpen whether servers that the options do not list may become members */
+  constructor({ self, peers, key, tls }: ServerOptions, store: DataFolder, isOpen: boolean, emit: Emit) {
+    const directory = new Directory(store, peers, isOpen);
+    const { store: id, agreed } = store.identity;
+    const clusterId = (): string => store.identity.clusterId ?? '';
+    const others = Object.entries(peers).flatMap(([name, text]) => (name === self ? [] : [[name, addressOf(text)] as const]));
+    const log = quietLog((reason) => emit({ level: 'warn', event: 'connection-problem', reason }), QUIET_MS);
+    this.directory = directory;
+    this.party = { self, store: id, joined: true, agreed, clusterId, memory: directory, ...(key && { key: keyFrom(key) }) };
+    this.peers = new Peers({
+      party: this.party,
+      others: Object.fromEntries(others),
+      tls,
+      directory,
+      meet: (visitor) => directory.meet(visitor),
+      receive: (from, envelopes) => (directory.admits(from) ? this.server?.receive(from, envelopes) : undefined),
+      broken: (who, why) => {
+        // A removed member is still dialled, so that it learns of its removal. Its successor may reuse the address, so errors are not logged.
+        if (this.wasRemoved(who)) return;
+        if (Object.hasOwn(peers, who) || directory.addressOf(who) !== undefined) this.problems.set(who, { why, at: performance.now() });
+        log(`${who}: ${why}`);
+      },
+    });
+  }
+
+  /** At the first start, waits until all other servers accept this one. This keeps a server that has lost its folder from rejoining under its old name. */
+  async join({ isNew = false, signal }: ServerOptions, store: DataFolder, emit: Emit): Promise<void> {
+    if (store.identity.joined) return;
+    if (!isNew) {
+      const asked = this.peers.ask({ ...this.party, joined: false }, signal);
+      const timer = setInterval(() => {
+        const missing = this.peers.missing().join(', ');
+        const reason = `waiting for ${missing}: at its first start a server asks all others whether they know it (with the option isNew, or --new, it does not ask)`;
+        emit({ level: 'warn', event: 'first-start', reason });
+      }, WAITING_MS);
+      try {
+        await asked;
+      } catch (error) {
+        // Another server knows this server by a different folder.
+        throw error instanceof RefusedError ? new StoreError(error.message) : error;
+      } finally {
+        clearInterval(timer);
+      }
+    }
+    store.join();
+  }
+
+  /** Dials the other servers, and passes their messages to this one. */
+  serve(server: Receiver): void {
+    this.server = server;
+    this.directory.serve(this.peers, server);
+    this.peers.dial(this.party);
+  }
+
+  /** The latest error of the connection with a server, if it is recent. */
+  problemWith(name: string): string | undefined {
+    const problem = this.problems.get(name);
+    return problem !== undefined && performance.now() - problem.at < WAITING_MS ? problem.why : undefined;
+  }
+
+  whyUnreachable(name: string): string | undefined {
+    return this.peers.isThere(name) ? undefined : (this.problemWith(name) ?? 'the connection was closed, or cannot be opened');
+  }
+
+  private wasRemoved(name: string): boolean {
+    if (!this.directory.isOpen || this.directory.addressOf(name) === undefined) return false;
+    return this.server?.status().groups.some((view) => isMember(view, name)) === false;
+  }
+}
