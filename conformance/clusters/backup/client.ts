@@ -9,6 +9,7 @@ import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/n
 import { usageError } from '../../checker/index.ts';
 import { counted, grouped } from '../../support/index.ts';
 import { Interrupted, readDataFile, reason, shellLine } from '../../support/index-node.ts';
+import { parsed } from '../../../src/replica/records.ts';
 
 /** The interval, in milliseconds, at which the client checks for an interruption. */
 const POLL_MS = 50;
@@ -51,25 +52,16 @@ export function commandLine(argv: readonly string[]): string {
 }
 
 async function messageIn(response: IncomingMessage): Promise<string> {
-  const said = await text(response);
-  try {
-    const message = read.text(read.peek(JSON.parse(said), 'message'));
-    if (message !== undefined) return message;
-  } catch {}
-  return `unexpected status ${response.statusCode}`;
+  return read.text(read.peek(parsed(await text(response)), 'message')) ?? `unexpected status ${response.statusCode}`;
 }
 
 class NodeClient {
+  isClosed = false;
   private readonly url: URL;
   private readonly agent = new Agent({ keepAlive: true });
-  private hasClosed = false;
 
   constructor(url: URL) {
     this.url = url;
-  }
-
-  get isClosed(): boolean {
-    return this.hasClosed;
   }
 
   /** @throws RefusedError, or a network error */
@@ -86,7 +78,7 @@ class NodeClient {
 
   /** Aborts the requests in flight. */
   close(): void {
-    this.hasClosed = true;
+    this.isClosed = true;
     this.agent.destroy();
   }
 }

@@ -3,6 +3,8 @@
  * some order of its operations explains every answer and places each operation between its request and its answer.
  */
 
+import { groupBy, getOrCompute } from '../../support/index.ts';
+
 /** One operation of a client. */
 export interface Operation<O, R> {
   readonly client: string;
@@ -65,13 +67,7 @@ export function judgeHistory<S, O, R>(
   history: readonly Operation<O, R>[],
   { limit = DEFAULT_LIMIT }: JudgeOptions = {},
 ): Judgement<S, O, R> {
-  const byKey = new Map<string, Operation<O, R>[]>();
-  for (const o of history) {
-    const key = model.key(o.op);
-    const others = byKey.get(key);
-    if (others === undefined) byKey.set(key, [o]);
-    else others.push(o);
-  }
+  const byKey = groupBy(history, (o) => model.key(o.op));
   const violations: Violation<S, O, R>[] = [];
   const incomplete: string[] = [];
   let configurations = 0;
@@ -202,9 +198,7 @@ function numbering<S>(): (state: S) => number {
   const numbers = new Map<unknown, number>();
   return (state) => {
     const value = typeof state === 'object' && state !== null ? JSON.stringify(state) : state;
-    const known = numbers.get(value) ?? numbers.size;
-    if (known === numbers.size) numbers.set(value, known);
-    return known;
+    return getOrCompute(numbers, value, () => numbers.size);
   };
 }
 

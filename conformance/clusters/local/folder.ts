@@ -9,6 +9,7 @@ import { foreignFiles } from '../../../src/node/server/disk/foreign-files.ts';
 import { type ProtocolName, protocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
+import { parsed } from '../../../src/replica/records.ts';
 
 /** The settings that cannot change once there is data. */
 interface Shape {
@@ -28,12 +29,10 @@ const FILE = 'cluster.json';
 
 function shapeIn(path: string): Shape {
   const text = readTextFile(join(path, FILE));
-  try {
-    const { nodes, protocol, groups } = propertiesOf(JSON.parse(text));
-    const known = protocolName(String(protocol));
-    if (Number.isInteger(nodes) && Number.isInteger(groups) && known !== undefined)
-      return { nodes: Number(nodes), protocol: known, groups: Number(groups) };
-  } catch {}
+  const { nodes, protocol, groups } = propertiesOf(parsed(text));
+  const known = protocolName(String(protocol));
+  if (Number.isInteger(nodes) && Number.isInteger(groups) && known !== undefined)
+    return { nodes: Number(nodes), protocol: known, groups: Number(groups) };
   throw usageError(`${join(path, FILE)} does not describe the cluster in this folder`);
 }
 

@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { read } from '../../../src/core/index.ts';
 import { quantile } from '../../../src/node/store/http/latency.ts';
+import { type GroupStatus } from '../../../src/node/server/server.ts';
 
 const { index, list, peek, text } = read;
 
@@ -18,18 +19,10 @@ export interface Place {
   readonly http: number;
 }
 
-/** One group, as a node sees it. */
-interface Group {
+/** One group, as a node sees it. `outgoing` is empty unless a joint configuration is in effect. */
+type Group = Required<Pick<GroupStatus, 'term' | 'leader' | 'commit' | 'applied' | 'voters' | 'learners' | 'outgoing'>> & {
   readonly role: string;
-  readonly term: number;
-  readonly leader: string | undefined;
-  readonly commit: number;
-  readonly applied: number;
-  readonly voters: readonly string[];
-  readonly learners: readonly string[];
-  /** The old voters while a joint configuration is in effect. Otherwise it is empty. */
-  readonly outgoing: readonly string[];
-}
+};
 
 /** A node's answer to `GET /status`. */
 export interface Status {

@@ -2,8 +2,7 @@ import { Directory } from '../../../src/node/server/directory.ts';
 import { IdentityStore } from '../../../src/node/server/disk/data-folder.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
-import type { Cluster } from './cluster.ts';
-import type { Node } from './servers.ts';
+import { type Cluster, type Node } from './cluster.ts';
 
 /**
  * Gives each member an address and a real `Directory`. A message arrives only if its sender dials the address at which the receiver listens. Each
@@ -16,12 +15,10 @@ const PORT = 7001;
 
 export class Addresses {
   private readonly cluster: Cluster;
-  private readonly members: readonly string[];
   private readonly moves: Map<string, number> = new Map();
 
-  /** @param members the first members, which all options list at their first addresses */
-  constructor(cluster: Cluster, members: readonly string[]) {
-    [this.cluster, this.members] = [cluster, members];
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
   }
 
   /** Where a member listens. Every third move returns to the first address. */
@@ -36,7 +33,8 @@ export class Addresses {
 
   /** Starts a member behind its directory. */
   start(self: string, world: World, start: (world: World) => Node): Node {
-    const options = Object.fromEntries([[self, this.of(self)], ...this.members.map((name) => [name, `${name}:${PORT}`])]);
+    // All options list the first members at their first addresses.
+    const options = Object.fromEntries([[self, this.of(self)], ...this.cluster.settings.members.map((name) => [name, `${name}:${PORT}`])]);
     const directory = new Directory(this.identityOf(self), options, true);
     const dialled = new Map(Object.entries(options));
     const send: World['send'] = (to, envelopes) => {
@@ -61,7 +59,7 @@ export class Addresses {
 
   private identityOf(name: string): IdentityStore {
     const { machines } = this.cluster;
-    const fresh = { format: 1, name, store: name, joined: true, agreed: { members: this.members.join() }, peers: {} };
+    const fresh = { format: 1, name, store: name, joined: true, agreed: { members: this.cluster.settings.members.join() }, peers: {} };
     return new IdentityStore(machines.folder(name).identity ?? fresh, (identity) => machines.writeIdentity(name, identity));
   }
 }

@@ -13,8 +13,7 @@ import { keyValueModel } from '../linearizability/key-value.ts';
 import { isEqual } from './checks/disk.ts';
 import { Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
-import { type Cluster, countRead, deposedIn, groupAt, leadersOf, type Workload } from './cluster.ts';
-import type { Node } from './servers.ts';
+import { type Cluster, countRead, deposedIn, groupAt, leadersOf, type Workload, type Node, anyOf } from './cluster.ts';
 
 /** Simulated clients of the key-value store. Each client runs one operation at a time, and all operations are recorded in one history. */
 
@@ -64,18 +63,6 @@ interface Asked {
   isVoid?: true;
 }
 
-/** The workload of the clients. */
-interface Work {
-  readonly count: number;
-  /** The keys of each group. */
-  readonly keys: readonly (readonly string[])[];
-  /** The maximum pause between two operations of a client, in milliseconds. */
-  readonly pause: number;
-  /** See `Mix.padding`. */
-  readonly padding: number;
-  readonly hasExpiry: boolean;
-}
-
 /** The state of a client's own session. */
 interface Session {
   /** The client name that was registered. Each new session uses a new name. */
@@ -108,19 +95,22 @@ export class Clients implements Workload {
   private readonly cluster: Cluster;
   private readonly machines: Machines<Node>;
   private readonly random: Random;
-  private readonly work: Work;
+  /** The keys of each group. */
+  private readonly keys: readonly (readonly string[])[];
   private moment = 0;
   private values = 0;
   private isOver = false;
 
-  constructor(cluster: Cluster, work: Work, random: Random) {
-    [this.cluster, this.machines, this.work, this.random] = [cluster, cluster.machines, work, random];
-    this.clients = Array.from({ length: work.count }, (_, n) => this.client(`c${n + 1}`, n % work.keys.length, n % 3 === 0));
+  constructor(cluster: Cluster, keys: readonly (readonly string[])[]) {
+    [this.cluster, this.machines, this.keys] = [cluster, cluster.machines, keys];
+    this.random = cluster.random('clients');
+    const length = cluster.mix.nodes + keys.length;
+    this.clients = Array.from({ length }, (_, n) => this.client(`c${n + 1}`, n % keys.length, n % 3 === 0));
     for (const client of this.clients) this.scheduleNext(client);
   }
 
   judge(): boolean {
-    const keys = this.work.keys.flat();
+    const keys = this.keys.flat();
     const history = this.record.flatMap(({ op, ...o }) => (o.isVoid || op.type === 'put' || !keys.includes(op.key) ? [] : { ...o, op }));
     const { violations, incomplete } = judgeHistory(keyValueModel, history, { limit: MAX_CONFIGURATIONS });
     const [first] = violations;
@@ -148,7 +138,7 @@ export class Clients implements Workload {
   /** Reads every key once at the end, so that a lost write shows up in the history. */
   readAll(): void {
     this.isOver = true;
-    this.work.keys.forEach((keys, group) => {
+    this.keys.forEach((keys, group) => {
       for (const key of keys) {
         const client = this.client(`last${this.clients.length + 1}`, group, true);
         this.clients.push(client);
@@ -168,20 +158,19 @@ export class Clients implements Workload {
   }
 
   private anyServer(): string {
-    const { names } = this.machines;
-    return names[this.random.below(names.length)] ?? '';
+    return anyOf(this.machines.names, this.random) ?? '';
   }
 
   private scheduleNext(client: Client): void {
     if (client.isProbe === true) return;
-    this.machines.after(this.random.between(0, this.work.pause), () => {
+    this.machines.after(this.random.between(0, this.cluster.mix.pause), () => {
       if (!this.isOver) this.begin(client, this.anyOp(client.group));
     });
   }
 
   private begin(client: Client, op: Op): void {
-    const call = this.cluster.begin(client.group, client.name);
-    const sent = withExtras(op, call.ticket, ' '.repeat(op.type !== 'get' && call.ticket % 5 === 0 ? this.work.padding : 0));
+    const call = this.cluster.replayOf(client.group).begin(client.name);
+    const sent = withExtras(op, call.ticket, ' '.repeat(op.type !== 'get' && call.ticket % 5 === 0 ? this.cluster.mix.padding : 0));
     const asked: Asked = { client: client.name, op, asked: ++this.moment, call, sent };
     client.waiting = asked;
     this.record.push(asked);
@@ -191,13 +180,13 @@ export class Clients implements Workload {
   /** Picks a random operation. Every written value is unique, so a read identifies the write that it saw. */
   private anyOp(group: number): Op {
     const { random } = this;
-    const keys = this.work.keys[group] ?? [];
-    const key = keys[random.below(keys.length)] ?? '';
+    const keys = this.keys[group] ?? [];
+    const key = anyOf(keys, random) ?? '';
     this.values += 1;
     const value = String(this.values * 1000);
     const kind = random.below(10);
-    if (this.work.hasExpiry && random.chance(0.4)) {
-      const due = { after: 1 + random.below(this.work.pause) };
+    if (this.cluster.mix.hasExpiry && random.chance(0.4)) {
+      const due = { after: 1 + random.below(this.cluster.mix.pause) };
       return kind < 6 ? { type: 'get', key: expiring(keys[0] ?? '') } : { type: 'put', key: expiring(keys[0] ?? ''), value, due };
     }
     if (kind < 4) return { type: 'get', key };
@@ -260,7 +249,7 @@ export class Clients implements Workload {
     const [newest] = leadersOf(machines, client.group);
     const leaderAt = (name: string): string | undefined => groupAt(this.cluster, name, client.group)?.loop.status().leader;
     const withLeader = machines.names.filter((name) => leaderAt(name) === newest?.name);
-    client.server = withLeader[random.below(withLeader.length)] ?? this.anyServer();
+    client.server = anyOf(withLeader, random) ?? this.anyServer();
     // Without a pause, a command that is refused during an upgrade would be repeated thousands of times.
     const turn = ++client.asked;
     machines.after(RETRY_MS, () => void (client.asked === turn && this.ask(client, asked)));

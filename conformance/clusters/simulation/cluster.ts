@@ -1,31 +1,114 @@
-import type { FaultKind } from '../../../src/node/server/simulation/faults.ts';
-import type { Machines } from '../../../src/node/server/simulation/machines.ts';
+import { type FaultKind, Faults } from '../../../src/node/server/simulation/faults.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { View } from '../../../src/replica/contract/runnable.ts';
 import { membersOf } from '../../../src/replica/elections.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
-import type { Random } from '../../../src/replica/random.ts';
-import type { Findings } from './checks/findings.ts';
-import type { Call } from './checks/replay.ts';
-import type { Watch } from './checks/watch.ts';
-import type { Overlaps } from './pairs.ts';
-import type { Node } from './servers.ts';
+import { type Random, randomOf } from '../../../src/replica/random.ts';
+import { Replay, type Subject } from './checks/replay.ts';
+import { Machines, type Listener, type Process } from '../../../src/node/server/simulation/machines.ts';
+import { PROPERTIES, Watch } from './checks/watch.ts';
+import { Findings } from './checks/findings.ts';
+import { Overlaps, type Activity } from './pairs.ts';
+import { ReadRounds } from './checks/reads.ts';
+import { type Mix } from './mix.ts';
+import { type Settings } from '../../../src/node/server/server.ts';
+import { assert } from '../../../src/core/index.ts';
+import { type ProtocolName } from '../../../src/replica/protocols/index.ts';
+import { type LockstepServer } from '../../../src/node/server/create-server.ts';
+import { type Directory } from '../../../src/node/server/directory.ts';
 
-/** Reports a fault or an operator's action, with a test for its end. */
-export type Happened = (kind: FaultKind, text: string, isOver: () => boolean) => void;
+/** The process on a simulated machine. */
+export interface Node extends Process {
+  readonly server: LockstepServer<unknown, unknown, unknown>;
+  readonly directory?: Directory;
+}
+
+/** The checks of one group that are the same for all protocols. */
+export interface GroupChecks {
+  readonly rounds: ReadRounds;
+  readonly replay: Replay<unknown, unknown, unknown>;
+}
+
+export interface ClusterOptions {
+  readonly protocol: ProtocolName;
+  readonly seed: number;
+  readonly groups: number;
+  /** Ends the run at the first violation of this property, even if it would otherwise go on. */
+  readonly stopsAt?: string;
+  /** Receives a line of text for everything that happens. */
+  readonly say?: (text: string) => void;
+}
+
+/** Starts a cluster's servers, and reacts to its events. */
+export interface Driver extends Listener {
+  start(name: string, world: World): Node;
+  elected(name: string, group: number): void;
+  began(activity: Activity): void;
+}
+
+/** The store's keys in each group. There are only two, because contention finds more bugs. */
+export function keysByGroup(groups: number): readonly (readonly string[])[] {
+  return Array.from({ length: groups }, (_, g) => [0, 1].map((n) => String.fromCharCode(97 + 2 * g + n)));
+}
 
 /** A simulated cluster, as its clients, operators and faults see it. */
-export interface Cluster {
+export class Cluster {
+  readonly options: ClusterOptions;
+  readonly mix: Mix;
+  /** A server's own settings replace some of these. */
+  readonly settings: Omit<Settings, 'self' | 'gateway'>;
   readonly machines: Machines<Node>;
+  readonly faults: Faults<Node>;
   readonly watch: Watch;
   readonly findings: Findings;
   readonly overlaps: Overlaps;
+  readonly groups: readonly GroupChecks[];
   /** Set until the founder of a restored cluster has saved its state. Nobody can call it before. */
-  readonly isRestoring: boolean;
-  readonly happened: Happened;
-  readonly say: (text: string) => void;
-  /** See `Replay.begin`. */
-  begin(group: number, client: string, caller?: object): Call;
+  isRestoring: boolean;
+
+  /** @param restored returns the first state of a restored cluster */
+  constructor(options: ClusterOptions, mix: Mix, subject: Subject<unknown, unknown, unknown>, driver: Driver, restored?: () => unknown) {
+    const { protocol, seed, groups } = options;
+    const servers = Array.from({ length: mix.nodes }, (_, n) => `n${n + 1}`);
+    const members = servers.slice(0, Math.max(1, mix.nodes - mix.spares));
+    const [, ...boundaries] = keysByGroup(groups).map(([first = '']) => first);
+    const isLibrary = mix.machine !== undefined;
+    this.options = options;
+    this.mix = mix;
+    this.settings = { ...mix.server, members, servers, boundaries, acceptsUnlisted: isLibrary, followerReads: isLibrary };
+    this.isRestoring = restored !== undefined;
+    this.findings = new Findings(options.stopsAt);
+    this.overlaps = new Overlaps((activity) => driver.began(activity));
+    this.watch = new Watch(groups, members, PROPERTIES[protocol], this.findings, (name, group) => driver.elected(name, group));
+    this.machines = new Machines(seed, servers, (name, world) => driver.start(name, world), driver);
+    this.faults = new Faults(mix.plan, this.machines, () => leadersOf(this.machines, 0)[0]?.name, this.say);
+    this.faults.onEpisode = (kind, isOver) => this.overlaps.begin(kind, isOver);
+    const shared = { subject, restored, sessionTimeout: mix.server.sessionTimeout, findings: this.findings, now: () => this.machines.now };
+    this.groups = Array.from({ length: groups }, () => {
+      const rounds = new ReadRounds(this.findings);
+      return { rounds, replay: new Replay({ ...shared, rounds }) };
+    });
+  }
+
+  readonly say = (text: string): void => this.options.say?.(`${this.machines.now.toFixed(2).padStart(10)} ${text}`);
+
+  /** Reports a fault or an operator's action, with a test for its end. */
+  readonly happened = (kind: FaultKind, text: string, isOver: () => boolean): void => {
+    this.say(text);
+    this.faults.count(kind);
+    this.overlaps.begin(kind, isOver);
+  };
+
+  /** Begins the seed's random stream with this name. */
+  random(name: string): Random {
+    return randomOf(this.options.seed, name);
+  }
+
+  replayOf(group: number): GroupChecks['replay'] {
+    const checks = this.groups[group];
+    assert(checks !== undefined, 'a client uses an unknown group');
+    return checks.replay;
+  }
 }
 
 /** The users of a cluster: clients of the store, or programs that call the library. */

@@ -4,8 +4,8 @@ import type { Random } from '../../../src/replica/random.ts';
 import { ensure } from './checks/findings.ts';
 import type { Subject } from './checks/replay.ts';
 import { allMembers, anyOf, type Cluster } from './cluster.ts';
-import { type Mix, tuningOf } from './mix.ts';
-import type { Own } from './servers.ts';
+import { tuningOf, type Own } from './mix.ts';
+import { getOrCompute } from '../../support/index.ts';
 
 /** The program and the settings that each server starts with. An operator changes them one server at a time. */
 
@@ -26,7 +26,6 @@ const UNBLOCK_MS = 15_000;
 
 export class Deployment {
   private readonly cluster: Cluster;
-  private readonly mix: Mix;
   private readonly subject: Subject<unknown, unknown, unknown>;
   private readonly random: Random;
   private readonly servers: Map<string, Installed> = new Map();
@@ -37,16 +36,15 @@ export class Deployment {
   private isOver = false;
 
   /** @param version the version that all servers begin with */
-  constructor(cluster: Cluster, mix: Mix, subject: Subject<unknown, unknown, unknown>, version: number, random: Random) {
-    [this.cluster, this.mix, this.subject, this.random] = [cluster, mix, subject, random];
+  constructor(cluster: Cluster, subject: Subject<unknown, unknown, unknown>, version: number) {
+    [this.cluster, this.subject] = [cluster, subject];
+    this.random = cluster.random('deployment');
     [this.enabled, this.allowed] = [version, version];
-    this.target = Math.min(subject.lastVersion, version + Number(mix.operations.includes('upgrade')));
+    this.target = Math.min(subject.lastVersion, version + Number(cluster.mix.operations.includes('upgrade')));
   }
 
   of(name: string): Installed {
-    const installed = this.servers.get(name) ?? { version: this.enabled, highest: this.enabled, ...this.drawSettings() };
-    this.servers.set(name, installed);
-    return installed;
+    return getOrCompute(this.servers, name, () => ({ version: this.enabled, highest: this.enabled, ...this.drawSettings() }));
   }
 
   /** The application of a server that starts, and the world in which it takes its time. */
@@ -55,7 +53,7 @@ export class Deployment {
     const given = this.subject.app(version);
     const app = hasDigests || given.digester === undefined ? given : { ...given, digester: { ...given.digester, isOn: false } };
     const { executeInSteps } = app;
-    if (!this.mix.operations.includes('slow-apply') || executeInSteps === undefined) return { app, world };
+    if (!this.cluster.mix.operations.includes('slow-apply') || executeInSteps === undefined) return { app, world };
     this.cluster.happened('slow-apply', `${name} applies commands slowly`, () => false);
     let busyUntil = 0;
     const slowly: typeof executeInSteps = function* (...command) {
@@ -99,7 +97,7 @@ export class Deployment {
     if (this.enabled === this.target) return;
     const { machines, watch, overlaps } = this.cluster;
     const server = machines.process(name)?.server;
-    const voters = server?.control.groups.flatMap((_, group) => watch.configurationsOf(group).at(-1) ?? []) ?? [];
+    const voters = server?.groups.flatMap((_, group) => watch.configurationsOf(group).at(-1) ?? []) ?? [];
     const lacking = voters.filter((voter) => this.of(voter).highest < this.target);
     if (server !== undefined && lacking.length === 0) this.allowed = this.target;
     const version = server?.format ?? 0;
@@ -114,8 +112,7 @@ export class Deployment {
     return allMembers(
       this.cluster,
       0,
-      ({ machine }, { server }) =>
-        (server.format ?? 0) >= version && (this.subject.versionOf?.(machine.current().machine.value) ?? version) >= version,
+      ({ machine }, { server }) => (server.format ?? 0) >= version && (this.subject.versionOf?.(machine.value()) ?? version) >= version,
     );
   }
 
@@ -131,7 +128,7 @@ export class Deployment {
     const [gone] = blocked.flatMap(blockersOf);
     if (gone === undefined) return;
     say(`the operator recovers ${blocked.join(' ')} without ${gone}`);
-    machines.after(UNBLOCK_MS, machines.network.cut(machines.names.flatMap((name) => [[gone, name] as const, [name, gone] as const])));
+    machines.after(UNBLOCK_MS, machines.network.separate([gone], machines.names));
     for (const name of blocked) {
       this.of(name).settings = { ...this.of(name).settings, recoverWithout: [gone] };
       machines.crash(name);
@@ -157,8 +154,8 @@ export class Deployment {
 
   /** Election timeouts only grow, because the faults are timed by the shortest one. Leases depend on them. */
   private drawSettings(): Pick<Installed, 'settings' | 'hasDigests'> {
-    const { mix, random } = this;
-    const { server, leaseReads, operations } = mix;
+    const { cluster, random } = this;
+    const { server, leaseReads, operations } = cluster.mix;
     const [isOwn, mixesLeases] = [operations.includes('settings'), operations.includes('mixed-leases')];
     const election = server.election * (mixesLeases || (isOwn && !leaseReads) ? random.pick([1, 1, 1.5, 2]) : 1);
     const tuning = isOwn ? tuningOf(server.election, random) : server;

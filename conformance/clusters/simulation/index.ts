@@ -1,24 +1,13 @@
 import { FAULT_KINDS } from '../../../src/node/server/simulation/faults.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { type Found, SITUATIONS } from './checks/findings.ts';
+import { SITUATIONS, type Found } from './checks/findings.ts';
 import { requiredPairs } from './pairs.ts';
-import type { RunReport } from './run.ts';
-
-export type { Found } from './checks/findings.ts';
-/** Runs the servers of src/node in a simulated world, and checks the properties of their specifications. */
-export { minimized, type RunOptions, type RunReport, simulate } from './run.ts';
+import { type Counts, totalCounts, type RunReport } from './run.ts';
 
 /** The totals of many runs of one protocol, as plain data. */
-export interface Tally {
+export interface Tally extends Counts {
   readonly protocol: ProtocolName;
   readonly seeds: number;
-  readonly steps: number;
-  /** Simulated milliseconds. */
-  readonly time: number;
-  readonly elections: number;
-  readonly committed: number;
-  readonly answered: number;
-  readonly unanswered: number;
   /** How often each kind of fault happened. */
   readonly faults: Readonly<Record<string, number>>;
   /** How often each of the `SITUATIONS` occurred, even if it never did. */
@@ -46,18 +35,19 @@ export interface Failure extends Found {
 
 /** Returns a tally of zero runs. */
 export function emptyTally(protocol: ProtocolName): Tally {
-  const none = { seeds: 0, steps: 0, time: 0, elections: 0, committed: 0, answered: 0, unanswered: 0, validated: 0, explained: 0 };
+  const none = { seeds: 0, ...totalCounts(), validated: 0, explained: 0 };
   const situations = Object.fromEntries(SITUATIONS.map((name) => [name, 0]));
   return { protocol, ...none, faults: {}, situations, pairs: {}, rolledBack: 0, unjudged: [], idle: [], failures: [] };
 }
 
 /** Returns the tally of one run. @param explained the number of validated actions, or undefined if the logs were not validated */
 export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: number): Tally {
-  const { seed, steps, time, elections, committed, answered, unanswered, violation } = report;
+  const { seed, steps, elections, answered, violation } = report;
   const isIdle = violation === undefined && (elections === 0 || answered === 0 || report.faults.size === 0);
   return {
     protocol,
-    ...{ seeds: 1, steps, time, elections, committed, answered, unanswered },
+    seeds: 1,
+    ...totalCounts(report),
     validated: explained === undefined ? 0 : 1,
     explained: explained ?? 0,
     faults: Object.fromEntries(FAULT_KINDS.map((kind) => [kind, report.faults.get(kind) ?? 0])),
@@ -93,12 +83,7 @@ export function added(a: Tally, b: Tally): Tally {
   return {
     protocol: a.protocol,
     seeds: a.seeds + b.seeds,
-    steps: a.steps + b.steps,
-    time: a.time + b.time,
-    elections: a.elections + b.elections,
-    committed: a.committed + b.committed,
-    answered: a.answered + b.answered,
-    unanswered: a.unanswered + b.unanswered,
+    ...totalCounts(a, b),
     validated: a.validated + b.validated,
     explained: a.explained + b.explained,
     faults: summed(a.faults, b.faults),

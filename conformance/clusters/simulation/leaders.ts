@@ -1,26 +1,16 @@
 import type { Random } from '../../../src/replica/random.ts';
-import { anyOf, type Cluster, leadersOf } from './cluster.ts';
-import type { Mix } from './mix.ts';
+import { anyOf, leadersOf, type Cluster } from './cluster.ts';
 import { askLeaders, hasHandedOver } from './operators.ts';
 
 /** The faults `depose` and `re-elect`, which keep terms short. Their timing follows the elections, because faults at random times rarely hit a young term. */
-
-interface Parts {
-  readonly cluster: Cluster;
-  readonly random: Random;
-  readonly kinds: Mix['leaders']['kinds'];
-  /** Whether followers pass entries on. */
-  readonly hasChains: boolean;
-  /** The election timeout, and the longest time that a leader is left alone, in milliseconds. */
-  readonly election: number;
-  readonly tenure: number;
-}
 
 /** A leader is cut off for at most this many election timeouts, because the others may be unable to elect one. */
 const MAX_EXILE = 4;
 
 export class LeaderFaults {
-  private readonly p: Parts;
+  private readonly cluster: Cluster;
+  private readonly random: Random;
+  private readonly election: number;
   /** Identifies the one timer that is still wanted. */
   private turn = 0;
   private mend = (): void => {};
@@ -28,17 +18,19 @@ export class LeaderFaults {
   private afterElection: ((leader: string) => void) | undefined;
   private isOver = false;
 
-  constructor(p: Parts) {
-    this.p = p;
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.random = cluster.random('leaders');
+    this.election = cluster.settings.election;
   }
 
   elected(leader: string, group: number): void {
-    const { cluster, random, election, tenure } = this.p;
+    const { cluster, random, election } = this;
     const delay = this.afterElection === undefined ? 0 : 1.5 * election;
     if (!this.isOver) this.afterElection?.(leader);
     this.afterElection = undefined;
     cluster.machines.after(delay + election * random.between(0, 1.5), this.mend);
-    this.strikeAfter(group, delay + random.between(0, random.chance(0.15) ? 5 : tenure));
+    this.strikeAfter(group, delay + random.between(0, random.chance(0.15) ? 5 : cluster.mix.leaders.tenure));
   }
 
   end(): void {
@@ -47,14 +39,15 @@ export class LeaderFaults {
   }
 
   private strikeAfter(group: number, milliseconds: number): void {
-    const { cluster, random, kinds, election } = this.p;
+    const { cluster, random, election } = this;
     const turn = ++this.turn;
     cluster.machines.after(milliseconds, () => {
-      const [kind, [leader]] = [anyOf(kinds, random), leadersOf(cluster.machines, group)];
+      const kind = anyOf(cluster.mix.leaders.kinds, random);
+      const [leader] = leadersOf(cluster.machines, group);
       if (this.isOver || turn !== this.turn || kind === undefined || leader === undefined) return;
       this.mend();
       if (kind === 're-elect') this.reElect(group, leader.name, leader.voters);
-      else if (this.p.hasChains && random.chance(0.5)) this.bridge(leader.name, leader.voters);
+      else if (cluster.options.protocol === 'pull-raft' && random.chance(0.5)) this.bridge(leader.name, leader.voters);
       else this.depose(leader.name, leader.voters);
       this.strikeAfter(group, kind === 'depose' ? 2 * MAX_EXILE * election : election / 2);
     });
@@ -62,7 +55,7 @@ export class LeaderFaults {
 
   /** Cuts the leader off, with a minority, until some time after the next election. */
   private depose(leader: string, voters: readonly string[]): void {
-    const { cluster, random, election } = this.p;
+    const { cluster, random, election } = this;
     const { machines, happened } = cluster;
     const companion = voters.length >= 5 && random.chance(0.5) ? anyOf(voters, random) : undefined;
     const side = machines.names.filter((name) => name === leader || name === companion || (!voters.includes(name) && random.chance(0.5)));
@@ -83,7 +76,7 @@ export class LeaderFaults {
    * another leader, which stands still while they pull the old leader's entries. Only the term in their reports then prevents a commit.
    */
   private bridge(leader: string, voters: readonly string[]): void {
-    const { cluster, random, election } = this.p;
+    const { cluster, random, election } = this;
     const { machines, happened } = cluster;
     const others = machines.names.filter((name) => name !== leader);
     const middle = anyOf(others, random) ?? leader;
@@ -104,14 +97,14 @@ export class LeaderFaults {
 
   /** Cuts all links between two sides for a limited time. Returns a function that mends them earlier. */
   private cut(side: readonly string[], rest: readonly string[]): () => void {
-    const { machines } = this.p.cluster;
-    const mend = machines.network.cut(side.flatMap((a) => rest.flatMap((b) => [[a, b] as const, [b, a] as const])));
-    machines.after(MAX_EXILE * this.p.election, mend);
+    const { machines } = this.cluster;
+    const mend = machines.network.separate(side, rest);
+    machines.after(MAX_EXILE * this.election, mend);
     return mend;
   }
 
   private reElect(group: number, leader: string, voters: readonly string[]): void {
-    const { cluster, random } = this.p;
+    const { cluster, random } = this;
     const others = voters.filter((name) => name !== leader);
     const j = cluster.watch.leadersOf(group).findLast((name) => others.includes(name) && random.chance(0.8)) ?? anyOf(others, random);
     if (j === undefined) return;

@@ -14,15 +14,14 @@ import type { Addresses } from './addresses.ts';
 import { isSameData } from './checks/disk.ts';
 import { ensure, Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
-import { anyOf, type Cluster, countRead, deposedIn, leadersOf, type Workload } from './cluster.ts';
-import type { Node } from './servers.ts';
+import { anyOf, type Cluster, countRead, deposedIn, leadersOf, type Workload, type Node } from './cluster.ts';
 import type { UserMachine } from './user-machine.ts';
 import { inVersion, LAST_VERSION, type Ticketed, unlabelled } from './versions.ts';
 
 /** Simulated programs that call the members of `replicate`. */
 
 /** A way to read a member's state. */
-type Look = (textOf: (state: unknown) => string, call: Call) => Promise<string>;
+type Look = (stateText: (state: unknown) => string, call: Call) => Promise<string>;
 
 type Member = MemberHandle<unknown, Ticketed, unknown>;
 
@@ -52,20 +51,13 @@ export function linesOf(pieces: Iterable<unknown>): readonly string[] {
   return [...pieces].map((piece) => JSON.stringify(piece));
 }
 
-interface Work {
-  readonly user: UserMachine;
-  readonly addresses: Addresses | undefined;
-  /** The maximum pause between two calls of a program, and the time limit of most calls, in milliseconds. */
-  readonly pause: number;
-  readonly timeout: number;
-}
-
 export class Members implements Workload {
   answered = 0;
   unanswered = 0;
   waiting = 0;
   private readonly cluster: Cluster;
-  private readonly work: Work;
+  private readonly user: UserMachine;
+  private readonly addresses: Addresses | undefined;
   private readonly random: Random;
   private readonly members: Map<string, Member> = new Map();
   /** The lines of the exports under way, by path. */
@@ -74,8 +66,9 @@ export class Members implements Workload {
   private hasSettled = false;
   private isOver = false;
 
-  constructor(cluster: Cluster, work: Work, random: Random) {
-    [this.cluster, this.work, this.random] = [cluster, work, random];
+  constructor(cluster: Cluster, user: UserMachine, addresses: Addresses | undefined) {
+    [this.cluster, this.user, this.addresses] = [cluster, user, addresses];
+    this.random = cluster.random('clients');
     for (let n = 0; n <= cluster.machines.names.length; n++) this.scheduleNext();
   }
 
@@ -97,8 +90,9 @@ export class Members implements Workload {
       () => {},
     );
     const keepExport = async (path: string, pieces: Iterable<unknown>): Promise<void> => void this.files.set(path, linesOf(pieces));
-    const prepared = prepare(inVersion(this.work.user.machine, version));
-    const member: Member = new MemberHandle(name, prepared, { ...host, keepExport, ...(directory && { directory }) }, this.work.timeout);
+    const prepared = prepare(inVersion(this.user.machine, version));
+    const timeout = this.cluster.mix.server.gateway.patience;
+    const member: Member = new MemberHandle(name, prepared, { ...host, keepExport, ...(directory && { directory }) }, timeout);
     member.on('error', () => {});
     this.members.set(name, member);
     // This read meets a member that is still applying its log.
@@ -125,7 +119,7 @@ export class Members implements Workload {
     if (change.type === 'ChangeVoters') return false;
     const { type, j } = change;
     const { machines, watch, say } = this.cluster;
-    const address = this.work.addresses?.of(j) ?? j;
+    const address = this.addresses?.of(j) ?? j;
     this.at(anyOf(machines.names, this.random) ?? '', async (member) => {
       const [options, since] = [{ timeout: this.random.between(100, 1000) }, watch.configurationsOf(0).length - 1];
       say(`${member.name} is asked for the change ${type} ${j}`);
@@ -150,9 +144,9 @@ export class Members implements Workload {
     this.at(name, async (member) => {
       let isOver = false;
       this.cluster.happened('export', `${name} exports its state`, () => isOver);
-      await this.read(member, async (textOf, { ticket }) => {
+      await this.read(member, async (stateText, { ticket }) => {
         await member.exportSnapshot(String(ticket));
-        return textOf(load(this.files.get(String(ticket)) ?? []).state);
+        return stateText(load(this.files.get(String(ticket)) ?? []).state);
       });
       isOver = true;
     });
@@ -164,9 +158,8 @@ export class Members implements Workload {
 
   /** Restarts a member at another address, and calls `changeAddress` on any members until a call succeeds. */
   move(): void {
-    const { cluster, random, moving } = this;
+    const { cluster, random, moving, addresses } = this;
     const { machines } = cluster;
-    const { addresses } = this.work;
     const name = anyOf(machines.names, random) ?? '';
     if (addresses === undefined || moving.has(name)) return;
     const isMember = leadersOf(machines, 0).some((view) => membersOf(view).includes(name));
@@ -213,7 +206,7 @@ export class Members implements Workload {
   private scheduleNext(): void {
     const { random } = this;
     const { machines } = this.cluster;
-    machines.after(random.between(0, 2 * this.work.pause), () => {
+    machines.after(random.between(0, 2 * this.cluster.mix.pause), () => {
       if (this.isOver) return;
       const name = anyOf(machines.names, random) ?? '';
       do this.probe(name, 0, random.chance(0.4) ? 'read' : 'write');
@@ -222,11 +215,11 @@ export class Members implements Workload {
     });
   }
 
-  private async read(member: Member, look: Look = (textOf) => member.read(textOf)): Promise<void> {
-    const call = this.cluster.begin(0, member.name);
+  private async read(member: Member, look: Look = (stateText) => member.read(stateText)): Promise<void> {
+    const call = this.cluster.replayOf(0).begin(member.name);
     countRead(this.cluster, 0, member.name);
     try {
-      const seen = await look((state) => JSON.stringify(dataOf(unlabelled(state), this.work.user.machine.codec?.state, 'state')), call);
+      const seen = await look((state) => JSON.stringify(dataOf(unlabelled(state), this.user.machine.codec?.state, 'state')), call);
       call.read((contents) => isSameData(seen, JSON.stringify(contents)));
       this.countAnswer();
     } catch (error) {
@@ -235,16 +228,15 @@ export class Members implements Workload {
   }
 
   private async write(member: Member): Promise<void> {
-    const { cluster, random, work } = this;
-    const command = work.user.command(random.next, unlabelled(member.state));
-    const call = cluster.begin(0, member.name, member);
+    const { cluster, random, user } = this;
+    const command = user.command(random.next, unlabelled(member.state));
+    const call = cluster.replayOf(0).begin(member.name, member);
     // Short time limits end calls at every stage.
     const timeout = random.chance(0.15) ? random.between(0.01, 20) : undefined;
     let outcome: Outcome;
     try {
-      outcome = {
-        result: dataOf(await member.submit({ ticket: call.ticket, command }, { timeout }), work.user.machine.codec?.result, 'result'),
-      };
+      const result = await member.submit({ ticket: call.ticket, command }, { timeout });
+      outcome = { result: dataOf(result, user.machine.codec?.result, 'result') };
     } catch (error) {
       if (!(error instanceof RejectedError)) return this.failed(call, error);
       outcome = { rejected: error.message };

@@ -1,7 +1,15 @@
 import { type FaultKind, OPERATIONS, type Operation, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
-import type { Own } from './servers.ts';
 import { SAMPLE_MACHINES, type UserMachine } from './user-machine.ts';
+import { type Settings } from '../../../src/node/server/server.ts';
+
+/** The settings that each server gets for itself. */
+export type Own = Pick<
+  Settings,
+  'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout' | 'leaseReads' | 'recoverWithout'
+> & {
+  readonly gateway: Omit<Settings['gateway'], 'client'>;
+};
 
 /** The settings, the workload and the faults of one seed. */
 export interface Mix {
@@ -33,7 +41,9 @@ export interface Mix {
   /** Whether all machines lose their power together, as the last fault. */
   readonly hasBlackout: boolean;
   readonly hasOldFolders: boolean;
+  /** The probabilities that a link is held after an election, and that a request gets a copy of an old reply. */
   readonly messages: { readonly hold: number; readonly replay: number };
+  /** `tenure` is the longest time that a leader is left alone, in milliseconds. */
   readonly leaders: { readonly kinds: readonly ('depose' | 're-elect')[]; readonly tenure: number };
 }
 

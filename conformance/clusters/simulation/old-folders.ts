@@ -1,10 +1,9 @@
 import { examine } from '../../../src/node/server/rollback/history.ts';
 import { isLedgerRecord, Ledger } from '../../../src/node/server/rollback/ledger.ts';
-import type { Folder, Machines } from '../../../src/node/server/simulation/machines.ts';
+import type { Folder } from '../../../src/node/server/simulation/machines.ts';
 import { electors } from '../../../src/replica/elections.ts';
 import type { Random } from '../../../src/replica/random.ts';
-import type { Watch } from './checks/watch.ts';
-import type { Node } from './servers.ts';
+import { type Cluster } from './cluster.ts';
 
 /**
  * The fault `old-folder`. An operator copies the folders of running servers, and later puts copies back on some of the servers. No protocol survives
@@ -26,36 +25,31 @@ interface Copy {
   readonly voters: readonly string[];
 }
 
-interface Parts {
-  readonly machines: Machines<Node>;
-  readonly watch: Watch;
-  readonly election: number;
-  readonly random: Random;
-  /** Called for each folder that is put back. */
-  readonly restored: (server: string, hasRecovered: () => boolean) => void;
-}
-
 function ledgerOf({ records }: Folder): Ledger {
   const own = records.filter(([key]) => isLedgerRecord(key));
   return new Ledger(own, 'the next start', 0);
 }
 
 export class OldFolders {
-  private readonly p: Parts;
+  private readonly cluster: Cluster;
+  private readonly random: Random;
+  private readonly onRollback: (server: string) => void;
   private readonly copies: Map<string, readonly Copy[]> = new Map();
   /** The servers with an old folder that have not recovered, and whether each has recorded that on its disk. */
   private readonly victims: Map<string, boolean> = new Map();
   private isOver = false;
 
-  constructor(p: Parts) {
-    this.p = p;
+  constructor(cluster: Cluster, onRollback: (server: string) => void) {
+    this.cluster = cluster;
+    this.random = cluster.random('old folders');
+    this.onRollback = onRollback;
   }
 
   begin(): void {
-    const { machines, election, random } = this.p;
-    machines.after(election * random.between(0.1, 1.5), () => {
+    const { machines, settings } = this.cluster;
+    machines.after(settings.election * this.random.between(0.1, 1.5), () => {
       if (this.isOver) return;
-      if (random.chance(0.4)) this.restore();
+      if (this.random.chance(0.4)) this.restore();
       this.copy();
       this.begin();
     });
@@ -67,11 +61,11 @@ export class OldFolders {
 
   /** Call it when a server starts. */
   started(server: string): void {
-    const { machines, election } = this.p;
+    const { machines, settings } = this.cluster;
     if (this.victims.get(server) !== false) return;
     machines.after(0, () => {
       const process = machines.process(server);
-      machines.after(IN_TIME * election, () => {
+      machines.after(IN_TIME * settings.election, () => {
         const isChecking = process?.server.status().groups[0]?.recovery?.state === 'checking';
         if (isChecking && machines.process(server) === process) machines.crash(server);
       });
@@ -80,14 +74,11 @@ export class OldFolders {
 
   /** Call it after each event of a server. */
   handled(server: string): void {
-    const { machines, watch } = this.p;
+    const { machines, watch } = this.cluster;
     const hadNoticed = this.victims.get(server);
     if (hadNoticed === undefined || machines.isWriting(server)) return;
-    const isOld =
-      machines
-        .process(server)
-        ?.server.status()
-        .groups.some(({ recovery }) => recovery?.noticedBy !== undefined) ?? hadNoticed;
+    const groups = machines.process(server)?.server.status().groups;
+    const isOld = groups?.some(({ recovery }) => recovery?.noticedBy !== undefined) ?? hadNoticed;
     if (isOld === hadNoticed || (ledgerOf(machines.folder(server)).own.noticedBy !== undefined) !== isOld) return;
     if (isOld) this.victims.set(server, true);
     else {
@@ -97,10 +88,10 @@ export class OldFolders {
   }
 
   private copy(): void {
-    const { machines, random } = this.p;
+    const { machines } = this.cluster;
     for (const name of machines.names) {
       const groups = machines.process(name)?.server.status().groups;
-      if (groups === undefined || machines.isWriting(name) || random.chance(0.3)) continue;
+      if (groups === undefined || machines.isWriting(name) || this.random.chance(0.3)) continue;
       const voters = machines.names.filter((other) => groups.every((view) => electors(view).includes(other)));
       const folder = machines.folder(name);
       if (folder.records.length > 0) this.copies.set(name, [...(this.copies.get(name) ?? []), { folder, voters }].slice(-MAX_COPIES));
@@ -109,10 +100,10 @@ export class OldFolders {
 
   /** Puts copies back on some of the servers, if the assumptions allow it. */
   private restore(): void {
-    const { machines, watch, random, restored } = this.p;
+    const { machines, watch, happened } = this.cluster;
     const chosen = machines.names.flatMap((name) => {
       const [first, ...others] = this.copies.get(name) ?? [];
-      return first !== undefined && random.chance(0.5) ? [{ name, ...random.pick([first, ...others]) }] : [];
+      return first !== undefined && this.random.chance(0.5) ? [{ name, ...random.pick([first, ...others]) }] : [];
     });
     const names = chosen.map(({ name }) => name);
     // The witness of an earlier rollback must keep its folder until it has told the victim.
@@ -128,7 +119,8 @@ export class OldFolders {
       machines.replaceFolder(name, folder);
       this.victims.set(name, false);
       watch.rolledBack(name);
-      restored(name, () => !this.victims.has(name));
+      this.onRollback(name);
+      happened('old-folder', `an old folder of ${name} comes back`, () => !this.victims.has(name));
     }
   }
 }

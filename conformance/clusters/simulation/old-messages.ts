@@ -1,28 +1,15 @@
 import { read } from '../../../src/core/index.ts';
-import type { Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';
-import { anyOf, type Happened } from './cluster.ts';
-import type { Node } from './servers.ts';
+import { anyOf, type Cluster } from './cluster.ts';
 import { propertiesOf } from '../../../src/core/assert.ts';
+import { getOrCompute } from '../../support/index.ts';
 
 /**
  * The faults `hold` and `replay`, which deliver messages when they are most likely to be misunderstood. They know no protocol, and only delay or
  * duplicate messages that were sent over a working link.
  */
-
-interface Parts {
-  readonly machines: Machines<Node>;
-  readonly random: Random;
-  /** The election timeout, in milliseconds. */
-  readonly election: number;
-  /** The probability that a link is held after an election. */
-  readonly hold: number;
-  /** The probability that a request gets a copy of an old reply. */
-  readonly replay: number;
-  readonly happened: Happened;
-}
 
 /** The messages from one server to another. */
 interface Link {
@@ -57,19 +44,22 @@ function likeness(numbers: readonly (readonly [string, unknown])[], other: Envel
 }
 
 export class OldMessages {
-  private readonly p: Parts;
+  private readonly cluster: Cluster;
+  private readonly random: Random;
   private readonly links: Map<string, Link> = new Map();
   private isOver = false;
 
-  constructor(p: Parts) {
-    this.p = p;
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.random = cluster.random('old messages');
   }
 
   /** Wraps a server's way of sending. */
   sender(self: string, send: World['send']): World['send'] {
-    if (this.p.hold === 0 && this.p.replay === 0) return send;
+    const { hold, replay } = this.cluster.mix.messages;
+    if (hold === 0 && replay === 0) return send;
     return (to, envelopes) => {
-      const { machines, replay } = this.p;
+      const { machines } = this.cluster;
       if (this.isOver) return send(to, envelopes);
       const [link, isCut] = [this.link(self, to), machines.network.isCut(self, to)];
       if (replay > 0) for (const e of envelopes) this.leaves(link, e, isCut);
@@ -79,7 +69,7 @@ export class OldMessages {
   }
 
   elected(leader: string): void {
-    const { machines, random, election, hold, replay, happened } = this.p;
+    const { machines, mix, happened } = this.cluster;
     if (this.isOver) return;
     for (const link of this.links.values()) {
       const { from, to, held } = link;
@@ -87,15 +77,16 @@ export class OldMessages {
       if (held !== undefined) {
         held.elections -= 1;
         if (held.elections <= 0 && isOwn) this.release(link);
-      } else if (isOwn && random.chance(hold)) {
-        link.held = { envelopes: [], until: machines.now + election * random.between(0.1, 1.5), elections: 1 + random.below(3) };
+      } else if (isOwn && this.random.chance(mix.messages.hold)) {
+        const until = machines.now + mix.server.election * this.random.between(0.1, 1.5);
+        link.held = { envelopes: [], until, elections: 1 + this.random.below(3) };
         happened(
           'hold',
           `messages from ${from} to ${to} are held for ${link.held.elections} or more elections`,
           () => link.held === undefined,
         );
       }
-      if (isOwn && random.chance(2 * replay)) this.burst(link);
+      if (isOwn && this.random.chance(2 * mix.messages.replay)) this.burst(link);
     }
   }
 
@@ -105,65 +96,60 @@ export class OldMessages {
   }
 
   private link(from: string, to: string): Link {
-    const key = `${from}>${to}`;
-    const link = this.links.get(key) ?? { from, to, sent: new Map(), asked: undefined, replies: new Map(), held: undefined };
-    this.links.set(key, link);
-    return link;
+    const unused = (): Link => ({ from, to, sent: new Map(), asked: undefined, replies: new Map(), held: undefined });
+    return getOrCompute(this.links, `${from}>${to}`, unused);
   }
 
   private release(link: Link): void {
-    const { machines, random, election } = this.p;
-    const spread = election * random.next() ** 3;
-    for (const e of link.held?.envelopes ?? []) machines.deliver(link.from, link.to, JSON.stringify([e]), random.between(0, spread));
+    const { machines, settings } = this.cluster;
+    const spread = settings.election * this.random.next() ** 3;
+    for (const e of link.held?.envelopes ?? []) machines.deliver(link.from, link.to, JSON.stringify([e]), this.random.between(0, spread));
     link.held = undefined;
   }
 
   private leaves(link: Link, e: Envelope, isCut: boolean): void {
-    const { random, replay } = this.p;
+    const { replay } = this.cluster.mix.messages;
     const body = bodyOf(e);
     if (body === undefined) return;
     const [type, back] = [String(read.peek(body, 'type')), this.link(link.to, link.from)];
     const kept = link.sent.get(type) ?? [];
-    // A server that is cut off gets no true reply, so an old one has its full effect. Rare requests, such as those for votes, get more than their share.
-    if (random.chance(isCut ? 0.7 : kept.length < RARE ? 2 * replay : replay / 8)) this.mimicReply(back, type, body);
+    // Rare requests, such as those for votes, get more than their share.
+    const share = kept.length < RARE ? 2 * replay : replay / 8;
+    // A server that is cut off gets no true reply, so an old one has its full effect.
+    if (this.random.chance(isCut ? 0.7 : share)) this.mimicReply(back, type, body);
     if (isCut) return;
     if (back.asked !== undefined) link.replies.set(back.asked, type);
     [link.asked, back.asked] = [type, undefined];
     link.sent.set(type, kept);
-    kept[kept.length < MAX_KEPT ? kept.length : random.below(MAX_KEPT)] = e;
+    kept[kept.length < MAX_KEPT ? kept.length : this.random.below(MAX_KEPT)] = e;
   }
 
   /** Repeats the old message that looks most like a reply to this one. */
   private mimicReply(back: Link, type: string, body: unknown): void {
-    const { random } = this.p;
-    const usual = random.chance(0.6) ? back.sent.get(back.replies.get(type) ?? '') : undefined;
+    const usual = this.random.chance(0.6) ? back.sent.get(back.replies.get(type) ?? '') : undefined;
     const all = [...back.sent].flatMap(([other, kept]) => (other === type ? [] : [kept]));
-    const candidates = usual ?? (random.chance(0.3) ? (anyOf(all, random) ?? []) : all.flat());
+    const candidates = usual ?? (this.random.chance(0.3) ? (anyOf(all, this.random) ?? []) : all.flat());
     const numbers = Object.entries(propertiesOf(body)).filter(([, value]) => typeof value === 'number');
     const scores = candidates.map((e) => likeness(numbers, e));
     const best = Math.max(...scores);
-    const chosen = anyOf(
-      candidates.filter((_, n) => scores[n] === best),
-      random,
-    );
-    if (chosen !== undefined) this.repeat(back, chosen, 10 * random.next() ** 3);
+    const closest = candidates.filter((_, n) => scores[n] === best);
+    const chosen = anyOf(closest, this.random);
+    if (chosen !== undefined) this.repeat(back, chosen, 10 * this.random.next() ** 3);
   }
 
   /** Repeats several old messages of a frequent type, and single ones of the other types. */
   private burst(link: Link): void {
-    const { random, election } = this.p;
-    const kept =
-      anyOf(
-        [...link.sent.values()].flatMap((same) => same.map(() => same)),
-        random,
-      ) ?? [];
-    const singles = [...link.sent.values()].flatMap((same) => (random.chance(0.5) ? (anyOf(same, random) ?? []) : []));
-    for (const e of singles) this.repeat(link, e, random.between(0, election));
-    for (const e of kept) if (random.chance(BURST / kept.length)) this.repeat(link, e, (election / 4) * random.next() ** 2);
+    const { election } = this.cluster.settings;
+    const byFrequency = [...link.sent.values()].flatMap((same) => same.map(() => same));
+    const kept = anyOf(byFrequency, this.random) ?? [];
+    const singles = [...link.sent.values()].flatMap((same) => (this.random.chance(0.5) ? (anyOf(same, this.random) ?? []) : []));
+    for (const e of singles) this.repeat(link, e, this.random.between(0, election));
+    for (const e of kept) if (this.random.chance(BURST / kept.length)) this.repeat(link, e, (election / 4) * this.random.next() ** 2);
   }
 
   private repeat({ from, to }: Link, e: Envelope, delay: number): void {
-    this.p.happened('replay', `an old ${read.peek(bodyOf(e), 'type')} from ${from} to ${to} is repeated`, this.p.machines.hasPassed(delay));
-    this.p.machines.deliver(from, to, JSON.stringify([e]), delay);
+    const { machines, happened } = this.cluster;
+    happened('replay', `an old ${read.peek(bodyOf(e), 'type')} from ${from} to ${to} is repeated`, machines.hasPassed(delay));
+    machines.deliver(from, to, JSON.stringify([e]), delay);
   }
 }

@@ -2,8 +2,7 @@ import type { Operation } from '../../../src/node/server/simulation/faults.ts';
 import type { View } from '../../../src/replica/contract/runnable.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
 import type { Random } from '../../../src/replica/random.ts';
-import { anyOf, type Cluster, leadersOf, type Workload } from './cluster.ts';
-import type { Mix } from './mix.ts';
+import { anyOf, leadersOf, type Workload, type Cluster } from './cluster.ts';
 import type { Activity } from './pairs.ts';
 
 /** The longest pause between two tasks of one kind, in election timeouts. */
@@ -33,30 +32,23 @@ export function askLeaders(cluster: Cluster, group: number, change: ClusterChang
     );
 }
 
-interface Parts {
-  readonly cluster: Cluster;
-  readonly workload: Workload;
-  readonly mix: Mix;
-  readonly groups: number;
-  readonly random: Random;
-  /** The operations that this kind of cluster has. */
-  readonly tasks: { readonly [K in Operation]?: () => void };
-  /** Injects a fault now. */
-  readonly strike: () => void;
-}
-
 /** Simulated operators. They change the members, transfer the leadership and do their other tasks at any moment. */
 export class Operators {
-  private readonly p: Parts;
+  private readonly cluster: Cluster;
+  private readonly random: Random;
+  private readonly workload: Workload;
   private readonly tasks: readonly (() => void)[];
   private isOver = false;
 
-  constructor(p: Parts) {
-    this.p = p;
-    const { operations, changes, server } = p.mix;
+  /** @param tasks the operations that this kind of cluster has */
+  constructor(cluster: Cluster, workload: Workload, random: Random, tasks: { readonly [K in Operation]?: () => void }) {
+    this.cluster = cluster;
+    this.random = random;
+    this.workload = workload;
+    const { operations, changes, server } = cluster.mix;
     // An upgrade needs one step for each server.
     const kinds = operations.flatMap((kind) => (kind === 'upgrade' ? [kind, kind, kind] : [kind]));
-    this.tasks = kinds.flatMap((kind) => p.tasks[kind] ?? []);
+    this.tasks = kinds.flatMap((kind) => tasks[kind] ?? []);
     if (changes > 0) this.repeat(changes, () => this.ask());
     for (const task of this.tasks) this.repeat(TASK_PAUSE * server.election, task);
   }
@@ -67,23 +59,23 @@ export class Operators {
 
   /** A change is most dangerous before the new leader has committed anything. */
   elected(group: number): void {
-    if (this.p.random.chance(0.15)) this.ask(group);
+    if (this.random.chance(0.15)) this.ask(group);
   }
 
   /** Most activities are so short that they would rarely meet by chance, so another one often follows at once. */
   began(activity: Activity): void {
-    const { cluster, mix, random, strike } = this.p;
-    if (!random.chance(mix.haste * (FREQUENT.includes(activity) ? 0.1 : 1))) return;
-    const task = random.pick([strike, () => this.ask(), () => anyOf(this.tasks, random)?.()]);
+    const { cluster, random } = this;
+    if (!random.chance(cluster.mix.haste * (FREQUENT.includes(activity) ? 0.1 : 1))) return;
+    const task = random.pick([() => cluster.faults.strike(random), () => this.ask(), () => anyOf(this.tasks, random)?.()]);
     cluster.machines.after(3 * random.next() ** 3, () => void (this.isIdle || task()));
   }
 
   private get isIdle(): boolean {
-    return this.isOver || this.p.cluster.isRestoring;
+    return this.isOver || this.cluster.isRestoring;
   }
 
   private repeat(pause: number, task: () => void): void {
-    const { cluster, random } = this.p;
+    const { cluster, random } = this;
     // Some follow at once, while the previous one is still under way.
     cluster.machines.after(random.between(0, random.chance(0.25) ? 3 : pause), () => {
       if (!this.isIdle) task();
@@ -91,10 +83,10 @@ export class Operators {
     });
   }
 
-  private ask(group: number = this.p.random.below(this.p.groups)): void {
-    const { cluster, workload, mix, random } = this.p;
+  private ask(group: number = this.random.below(this.cluster.groups.length)): void {
+    const { cluster, workload, random } = this;
     const [leader] = leadersOf(cluster.machines, group);
-    if (this.isIdle || mix.changes === 0 || leader === undefined) return;
+    if (this.isIdle || cluster.mix.changes === 0 || leader === undefined) return;
     const change = { ...this.choose(leader), force: random.chance(0.5) };
     // This read is still open when the change begins.
     if (change.type === 'ChangeVoters') workload.probe(leader.name, group, 'read');
@@ -103,12 +95,10 @@ export class Operators {
 
   /** Prefers to bring servers back, because purely random changes shrink a cluster to one voter. */
   private choose({ voters, learners }: View): ClusterChange {
-    const { cluster, random } = this.p;
+    const { cluster, random } = this;
     const { names } = cluster.machines;
-    const absent = anyOf(
-      names.filter((name) => !voters.includes(name)),
-      random,
-    );
+    const nonVoters = names.filter((name) => !voters.includes(name));
+    const absent = anyOf(nonVoters, random);
     const chosen = [...voters, ...learners].filter((name) => learners.includes(name) || random.chance(0.5));
     if (voters.length > 1 && chosen.length > 0 && random.chance(0.3)) return { type: 'ChangeVoters', voters: chosen.toSorted() };
     if (absent !== undefined && random.chance(0.6)) return { type: learners.includes(absent) ? 'AddServer' : 'AddLearner', j: absent };

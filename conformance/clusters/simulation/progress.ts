@@ -1,7 +1,6 @@
 import type { View } from '../../../src/replica/contract/runnable.ts';
 import { electors, membersOf } from '../../../src/replica/elections.ts';
-import { allMembers, type Cluster, groupAt } from './cluster.ts';
-import type { Node } from './servers.ts';
+import { allMembers, type Cluster, groupAt, type Node } from './cluster.ts';
 
 /** Notices in the servers' views when an election, a snapshot or a change of members begins, and says when it is over. */
 export class Progress {

@@ -8,23 +8,12 @@ import { traceSpecifications } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { commonHeader, type Fields, ProcessLog, Specification, type Unexplained, Validator } from '../../runner/index.ts';
 import { findSpec, packageRoot } from '../../runner/index-node.ts';
-import { counted } from '../../support/index.ts';
+import { counted, getOrCompute } from '../../support/index.ts';
 import { answerOf, type PoolWorker, runInPool, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
 
-import {
-  added,
-  emptyTally,
-  type Failure,
-  type Found,
-  minimized,
-  missingPairs,
-  type RunOptions,
-  type RunReport,
-  simulate,
-  type Tally,
-  tallyOf,
-  unreached,
-} from './index.ts';
+import { added, emptyTally, type Failure, missingPairs, type Tally, tallyOf, unreached } from './index.ts';
+import { minimized, type RunOptions, type RunReport, simulate } from './run.ts';
+import { type Found } from './checks/findings.ts';
 
 /** The options for the trace logs. */
 export interface LogOptions {
@@ -117,11 +106,7 @@ async function simulateLogged(options: RunOptions, { validate, folder }: LogOpti
   const logs = new Map<string, string[]>();
   const report = await simulate({
     ...options,
-    trace(server, text) {
-      const lines = logs.get(server) ?? [];
-      logs.set(server, lines);
-      lines.push(...text.trimEnd().split('\n'));
-    },
+    trace: (server, text) => getOrCompute(logs, server, () => []).push(...text.trimEnd().split('\n')),
   });
   if (folder !== undefined) write(folder, options, logs);
   if (!isValidated || report.violation !== undefined || report.faults.has('old-folder') || report.faults.has('mixed-leases')) return report;

@@ -1,24 +1,22 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import { assert, insert, read, type Tagged, type Taken } from '../../../src/core/index.ts';
 import type { Application } from '../../../src/node/server/application.ts';
-import { configFor, createEmbedded, type LockstepServer } from '../../../src/node/server/create-server.ts';
-import type { Directory } from '../../../src/node/server/directory.ts';
+import { configFor, createEmbedded } from '../../../src/node/server/create-server.ts';
 import type { Settings } from '../../../src/node/server/server.ts';
-import type { Machines, Process } from '../../../src/node/server/simulation/machines.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { NewVoters, ReadAt, ReplicaEvent, Runnable } from '../../../src/replica/contract/runnable.ts';
-import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { createTracer, type Traced, type Tracer } from '../../../src/replica/trace/tracer.ts';
 import { ReplicaDisk } from './checks/disk.ts';
 import type { Rules } from './checks/evidence.ts';
-import { ensure, type Findings } from './checks/findings.ts';
+import { ensure } from './checks/findings.ts';
 import { MultiPaxosRules } from './checks/multi-paxos.ts';
 import { PullRaftRules } from './checks/pull-raft.ts';
 import { RaftRules } from './checks/raft.ts';
-import type { Mark, Reader, ReadRounds } from './checks/reads.ts';
-import type { Replay } from './checks/replay.ts';
-import type { Watch } from './checks/watch.ts';
+import type { Mark, Reader } from './checks/reads.ts';
+import { type Cluster, type GroupChecks, type Node } from './cluster.ts';
+import { type Own } from './mix.ts';
+import { type Random } from '../../../src/replica/random.ts';
 
 /** A bug that is injected into the servers, to test whether the simulation finds it. */
 export interface Plant {
@@ -30,45 +28,14 @@ export interface Plant {
   protocol?<C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, D>): Runnable<C, S, M, I, D>;
 }
 
-/** The process on a simulated machine. */
-export interface Node extends Process {
-  readonly server: LockstepServer<unknown, unknown, unknown>;
-  readonly directory?: Directory;
-}
-
-/** The settings that each server gets for itself. */
-export type Own = Pick<
-  Settings,
-  'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout' | 'leaseReads' | 'recoverWithout'
-> & {
-  readonly gateway: Omit<Settings['gateway'], 'client'>;
-};
-
-/** The settings of a run, before a server's own replace some. */
-type Common = Omit<Settings, 'self' | 'gateway'>;
-
 /** The maximum clock drift, in percent (src/node/server/simulation/faults.ts). */
 const CLOCK_DRIFT = 15;
 
-/** The checks of one group that are the same for all protocols. */
-export interface GroupChecks {
-  readonly rounds: ReadRounds;
-  readonly replay: Replay<unknown, unknown, unknown>;
-}
-
-export interface ServerParts {
-  readonly protocol: ProtocolName;
-  readonly common: Common;
-  readonly syncFrom: (self: string) => readonly string[];
-  readonly machines: Machines<Node>;
-  readonly watch: Watch;
-  readonly findings: Findings;
-  readonly groups: readonly GroupChecks[];
-  readonly plant: Plant | undefined;
-  /** Receives a readable line for each step. */
-  readonly say: ((text: string) => void) | undefined;
-  /** Receives whole lines of a server's trace log. */
-  readonly trace: ((server: string, text: string) => void) | undefined;
+export interface ServerOptions {
+  /** Receives each server's trace log, in whole lines. docs/trace-log.md describes the format. */
+  readonly trace?: (server: string, text: string) => void;
+  /** A bug to inject into the servers. */
+  readonly plant?: Plant;
 }
 
 /** One group on one incarnation of a server. */
@@ -99,20 +66,24 @@ const RULES = { raft: RaftRules, 'pull-raft': PullRaftRules, 'multi-paxos': Mult
 export class Servers<C, S, M, I extends Tagged, D> {
   private readonly runnable: Runnable<C, S, M, I, D>;
   private readonly traced: Traced<C, S, M, I>;
-  private readonly p: ServerParts;
+  private readonly cluster: Cluster;
+  private readonly options: ServerOptions;
+  private readonly sources: Random;
   private readonly config: C;
   private readonly groups: readonly (GroupChecks & { readonly rules: Rules<S, M> })[];
   private readonly running: Map<string, readonly Replica<S, M>[]> = new Map();
   private runs = 0;
 
-  constructor(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>, p: ServerParts) {
-    [this.runnable, this.traced, this.p] = [runnable, traced, p];
-    this.config = configFor(runnable, p.common)();
-    this.groups = p.groups.map((checks) => ({ ...checks, rules: asGiven<Rules<S, M>>(new RULES[p.protocol](asGiven(this.config))) }));
+  constructor(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>, cluster: Cluster, options: ServerOptions) {
+    [this.runnable, this.traced, this.cluster, this.options] = [runnable, traced, cluster, options];
+    this.sources = cluster.random('sources');
+    this.config = configFor(runnable, cluster.settings)();
+    const ProtocolRules = RULES[cluster.options.protocol];
+    this.groups = cluster.groups.map((checks) => ({ ...checks, rules: asGiven<Rules<S, M>>(new ProtocolRules(asGiven(this.config))) }));
   }
 
   start(self: string, given: World, app: Application<unknown, unknown, unknown>, own: Own): Node {
-    const { plant } = this.p;
+    const { plant } = this.options;
     const settings = this.settingsOf(self, own);
     const replicas: Replica<S, M>[] = [];
     this.running.set(self, replicas);
@@ -128,13 +99,8 @@ export class Servers<C, S, M, I extends Tagged, D> {
         done(error);
       });
     const world = { ...given, send, disk: { ...given.disk, write } };
-    const server = createEmbedded(
-      settings,
-      plant?.protocol?.(this.runnable) ?? this.runnable,
-      app,
-      plant?.world?.(world) ?? world,
-      this.tracer(settings, given, replicas),
-    );
+    const runnable = plant?.protocol?.(this.runnable) ?? this.runnable;
+    const server = createEmbedded(settings, runnable, app, plant?.world?.(world) ?? world, this.tracer(settings, given, replicas));
     const receive: Node['receive'] = (from, envelopes) => {
       for (const e of envelopes) this.arrives(replicas[e.group], from, e);
       server.receive(from, envelopes);
@@ -144,10 +110,12 @@ export class Servers<C, S, M, I extends Tagged, D> {
 
   /** A member of the library starts with only the first members, and meets the others at run time. */
   private settingsOf(self: string, own: Own): Settings {
-    const { common, syncFrom } = this.p;
+    const { settings: common, mix } = this.cluster;
+    // These preferences often form cycles, and they change at each restart.
+    const syncFrom = common.servers.filter((name) => name !== self && this.sources.chance(mix.preference));
     const servers = common.acceptsUnlisted === true ? insert(common.members, self) : common.servers;
     const gateway = { ...own.gateway, client: `${self}.${++this.runs}` };
-    return { ...common, ...own, self, servers, gateway, syncFrom: syncFrom(self), clockDrift: CLOCK_DRIFT };
+    return { ...common, ...own, self, servers, gateway, syncFrom, clockDrift: CLOCK_DRIFT };
   }
 
   rolledBack(server: string): void {
@@ -156,7 +124,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
 
   /** Checks a server after an event. The `Watch` sees a change only once it is on disk, because no other server can rely on it earlier. @throws Violation */
   look(name: string): void {
-    const { machines } = this.p;
+    const { machines } = this.cluster;
     const server = machines.process(name)?.server;
     if (server === undefined) return;
     for (const replica of this.running.get(name) ?? []) {
@@ -174,7 +142,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
 
   private report(replica: Replica<S, M>): void {
     const { runnable, config } = this;
-    const { watch } = this.p;
+    const { watch } = this.cluster;
     const { self, group, run, turned: state, replay } = replica;
     this.checkWritten(replica);
     replica.watched = state;
@@ -213,18 +181,19 @@ export class Servers<C, S, M, I extends Tagged, D> {
     );
     rules.sent?.(self, m);
     const lease = (replica.promise * (100 - CLOCK_DRIFT)) / (100 + CLOCK_DRIFT);
-    return { ...e, mark: rounds.mark(self, to, clock.now(), lease), elections: this.p.watch.leadersOf(group).length };
+    return { ...e, mark: rounds.mark(self, to, clock.now(), lease), elections: this.cluster.watch.leadersOf(group).length };
   }
 
   private arrives(replica: Replica<S, M> | undefined, from: string, e: Marked): void {
     if (replica === undefined || !('m' in e) || e.mark === undefined) return;
     replica.rounds.received(replica.self, from, this.runnable.recovery?.terms(e.m).term, e.mark);
     const { elections = 0 } = e;
-    const leaders = this.p.watch.leadersOf(replica.group);
+    const leaders = this.cluster.watch.leadersOf(replica.group);
     if (leaders.length - elections < 2) return;
-    this.p.findings.count('message-held-for-terms');
+    this.cluster.findings.count('message-held-for-terms');
     const leader = leaders[elections - 1];
-    if (leader === leaders.at(-1) && (leader === from || leader === replica.self)) this.p.findings.count('message-of-earlier-leadership');
+    if (leader === leaders.at(-1) && (leader === from || leader === replica.self))
+      this.cluster.findings.count('message-of-earlier-leadership');
   }
 
   /** The server reports every step to its tracer, so the checks listen there. */
@@ -232,7 +201,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
     const { runnable, traced, groups } = this;
     const { self } = settings;
     const config = configFor(runnable, settings);
-    const { trace } = this.p;
+    const { trace } = this.options;
     const log =
       trace && createTracer({ self, config, groups: groups.length, traced, act: runnable.act, write: (text) => trace(self, text) });
     return {
@@ -263,13 +232,13 @@ export class Servers<C, S, M, I extends Tagged, D> {
   private restarted({ self, leaseReads, election }: Settings, group: number, clock: World, state: S): Replica<S, M> {
     const checks = this.groups[group];
     assert(checks !== undefined, 'a server has an unknown group');
-    const disk = new ReplicaDisk(this.p.machines.disk(self), group);
+    const disk = new ReplicaDisk(this.cluster.machines.disk(self), group);
     const stored = this.runnable.stored(this.runnable.durable(state));
     // A restart may raise the rollback id of pull-based Raft, whose own rules check that.
     const kept = checks.rules.kept.filter((name) => name !== 'rollbackId');
     const lost = disk.isEmpty ? undefined : (disk.missingVariable(state, kept) ?? disk.difference(stored));
     ensure(lost === undefined, 'RestartRestores', () => `${self} has restarted, but ${lost} differs from its disk`);
-    if (stored.first > 1) this.p.findings.count('restart-from-snapshot');
+    if (stored.first > 1) this.cluster.findings.count('restart-from-snapshot');
     const incarnation = { self, group, run: this.runs, disk, clock, promise: leaseReads === true ? election : 0 };
     return { ...checks, ...incarnation, state, turned: state, written: state, watched: undefined, applied: 0 };
   }
@@ -282,12 +251,13 @@ export class Servers<C, S, M, I extends Tagged, D> {
     // Every turn with leases begins with this action, which changes nothing that is checked.
     if (taken.length === 1 && taken[0]?.type === 'Elapse') return;
     replica.state = after;
-    if (event !== undefined && taken.length > 0) this.p.watch.steps += 1;
-    if (taken.length > 0) this.p.say?.(`${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`);
+    if (event !== undefined && taken.length > 0) this.cluster.watch.steps += 1;
+    if (taken.length > 0 && this.cluster.options.say !== undefined)
+      this.cluster.say(`${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`);
     const received = event?.type === 'Receive' ? event.m : undefined;
-    if (this.p.plant?.waitsForHarm !== true) rules.step({ self, before, after, send, received, promise, now: clock.now() });
+    if (this.options.plant?.waitsForHarm !== true) rules.step({ self, before, after, send, received, promise, now: clock.now() });
     const last = (state: S): number => this.runnable.view(this.config, self, state).last;
-    if (read.peek(received, 'primary') === false && last(after) > last(before)) this.p.findings.count('entries-from-follower');
+    if (read.peek(received, 'primary') === false && last(after) > last(before)) this.cluster.findings.count('entries-from-follower');
     this.checkReads(replica, before, result);
     // Messages are handled just after the lease has been counted down, so it is exact then.
     const hasLease = received !== undefined && Number(read.peek(read.peek(after, 'lease'), 'left')) > 0;
@@ -306,26 +276,18 @@ export class Servers<C, S, M, I extends Tagged, D> {
     const states = [before, state];
     // A primary that becomes the only voter can answer reads and add the next voter in the same step.
     if (taken.filter(({ type }) => type === 'Reconfigure').length > 1) {
-      const earlier = taken.slice(
-        0,
-        Math.max(
-          0,
-          taken.findIndex(({ type }) => type === 'AnswerReads'),
-        ),
-      );
+      const answeredAt = taken.findIndex(({ type }) => type === 'AnswerReads');
+      const earlier = taken.slice(0, Math.max(0, answeredAt));
       states.push(earlier.reduce((s, action) => this.runnable.act(this.config, replica.self, s, action)?.state ?? s, before));
     }
-    for (const m of answers)
-      rounds.answer(
-        asGiven(m),
-        this.readerOf(replica, before),
-        states.map((s) => rules.electorate(s)),
-      );
+    if (answers.length === 0) return;
+    const electorates = states.map((s) => rules.electorate(s));
+    for (const m of answers) rounds.answer(asGiven(m), this.readerOf(replica, before), electorates);
   }
 
   private readerOf({ self, group, clock }: Replica<S, M>, state: S): Reader {
     const { term, role } = this.runnable.view(this.config, self, state);
-    return { self, term, role, now: clock.now(), time: this.p.machines.now, committed: this.p.watch.committedIn(group) };
+    return { self, term, role, now: clock.now(), time: this.cluster.machines.now, committed: this.cluster.watch.committedIn(group) };
   }
 }
 

@@ -246,11 +246,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
 
   private cutOff(names: readonly string[]): () => void {
     const others = this.machines.names.filter((name) => !names.includes(name));
-    return this.machines.network.cut(names.flatMap((a) => others.flatMap((b) => [[a, b] as const, [b, a] as const])));
-  }
-
-  private reaches(a: string, b: string): boolean {
-    return this.cuts.every(({ names }) => names.includes(a) === names.includes(b));
+    return this.machines.network.separate(names, others);
   }
 
   private running(): readonly Member<S, C, R>[] {
@@ -261,7 +257,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const running = this.running();
     return running.find(({ name, status: { role, term, voters } }) => {
       const follows = (other: Member<S, C, R>): boolean =>
-        voters.includes(other.name) && other.status.leader === name && other.status.term === term && this.reaches(name, other.name);
+        voters.includes(other.name) &&
+        other.status.leader === name &&
+        other.status.term === term &&
+        !this.machines.network.isCut(name, other.name);
       return role === 'leader' && 2 * running.filter(follows).length > voters.length;
     });
   }

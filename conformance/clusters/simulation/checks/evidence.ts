@@ -31,7 +31,7 @@ export class Evidence {
       ensure(
         this.has(subject, server, index),
         'CountedWasGiven',
-        () => `${self} counts ${textOf(subject, index)}, which ${server} never gave`,
+        () => `${self} counts ${subjectText(subject, index)}, which ${server} never gave`,
       );
   }
 
@@ -40,7 +40,7 @@ export class Evidence {
     const has = (server: string): boolean => this.has(subject, server, index);
     const describe = (): string => {
       const voters = [...new Set(electorates.flat(2))];
-      return `${self} needs ${textOf(subject, index)} from a quorum of ${voters.join(' ')}, but got it from ${voters.filter(has).join(' ') || 'none'}`;
+      return `${self} needs ${subjectText(subject, index)} from a quorum of ${voters.join(' ')}, but got it from ${voters.filter(has).join(' ') || 'none'}`;
     };
     ensure(
       electorates.some((electorate) => isQuorum(electorate, has)),
@@ -54,7 +54,7 @@ export class Evidence {
   }
 }
 
-function textOf(subject: string, index: number): string {
+function subjectText(subject: string, index: number): string {
   return index === 0 ? subject : `${subject} up to index ${index}`;
 }
 

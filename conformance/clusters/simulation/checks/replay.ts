@@ -84,7 +84,7 @@ export class Replay<V, O, R> {
 
   /** Applies the next committed entry. @throws Violation */
   commit(value: string | undefined): void {
-    if (this.states.length === 0) this.states.push(this.textOf(this.machine.current()));
+    if (this.states.length === 0) this.states.push(this.stateText(this.machine.current()));
     const entries = decodeBatch(value ?? '[]', this.app.decode) ?? [];
     for (const ticket of entries.flatMap((entry) => (entry.type === 'command' ? this.p.subject.tickets(entry.op) : []))) {
       if (this.logged.has(ticket)) this.p.findings.count('command-logged-twice');
@@ -92,13 +92,13 @@ export class Replay<V, O, R> {
     }
     this.values.push(value);
     this.machine.apply(value);
-    this.states.push(this.textOf(this.machine.current()));
+    this.states.push(this.stateText(this.machine.current()));
   }
 
   /** Compares a server's state and sessions with the replay. @throws Violation */
   compare(server: string, index: number, state: Counted<V, R>): void {
     ensure(index <= this.machine.applied(), 'AppliedIsCommitted', () => `${server} has applied entry ${index}, which is not committed`);
-    const [expected = '', found] = [this.states[index], this.textOf(state)];
+    const [expected = '', found] = [this.states[index], this.stateText(state)];
     ensure(isSameData(expected, found), 'MachinesAgree', () => {
       const [a, b] = [JSON.parse(expected), JSON.parse(found)];
       const path = (anyDifference(a, b, '') ?? '').slice(1);
@@ -132,7 +132,7 @@ export class Replay<V, O, R> {
         }),
       read: (matches) =>
         this.answers.push(() => {
-          const states = this.states.length === 0 ? [this.textOf(this.machine.current())] : this.states.slice(committed);
+          const states = this.states.length === 0 ? [this.stateText(this.machine.current())] : this.states.slice(committed);
           const isFresh = states.some((text) => matches(JSON.parse(text).state));
           findings.expect(
             isFresh,
@@ -178,7 +178,7 @@ export class Replay<V, O, R> {
     ensure(!isBoth, 'RefusedIsNotExecuted', () => 'a command is executed, although its client was told that it has no effect');
   }
 
-  private textOf({ count, machine: { time, sessions, value } }: Counted<V, R>): string {
+  private stateText({ count, machine: { time, sessions, value } }: Counted<V, R>): string {
     return JSON.stringify({ state: this.p.subject.contents(value, time), count, time, sessions });
   }
 }

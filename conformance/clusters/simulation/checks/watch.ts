@@ -5,6 +5,8 @@ import { electors } from '../../../../src/replica/elections.ts';
 import type { ProtocolName } from '../../../../src/replica/protocols/index.ts';
 import { ALPHA } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { ensure, type Findings } from './findings.ts';
+import { withFields } from '../../../../src/node/server/world/fields.ts';
+import { type Electorate } from './evidence.ts';
 
 /**
  * Checks the specifications' safety properties on running servers. Each check covers only what a step has changed, so it costs about
@@ -17,7 +19,6 @@ interface Properties {
   readonly oneEntry: string;
   readonly leaderHasAll?: string;
   readonly committedStays: string;
-  readonly durable: string;
   readonly termGrows: string;
   readonly commitGrows: string;
   readonly leaderAppends?: string;
@@ -25,7 +26,7 @@ interface Properties {
   /** Returns an entry's term or ballot, and the content that must be equal for entries with the same index and term. */
   entry(x: unknown): { readonly term: number; readonly content: unknown };
   /** Returns the voters that a configuration entry sets. If there are several sets, a decision needs a majority of each. */
-  voters?(x: unknown): readonly (readonly string[])[] | undefined;
+  voters?(x: unknown): Electorate | undefined;
   /** New voters take over this many entries later. If absent, they take over at once, and must also have all earlier committed entries. */
   readonly alpha?: number;
   /** Returns the configuration, for a protocol that stores it outside the log. Configurations are ordered by term and then by version. */
@@ -52,9 +53,9 @@ interface GroupHistory {
   /** The committed entries, starting with index 1. `term` is the term of the server that was first seen to commit the entry. */
   readonly committed: { readonly content: unknown; readonly term: number }[];
   /** The voters according to the committed entries, newest first, each with the index from which they apply. */
-  voters: readonly { readonly from: number; readonly sets: readonly (readonly string[])[] }[];
+  voters: readonly { readonly from: number; readonly sets: Electorate }[];
   /** The committed entries that set the voters. */
-  readonly changes: { readonly index: number; readonly sets: readonly (readonly string[])[] }[];
+  readonly changes: { readonly index: number; readonly sets: Electorate }[];
   /** The newest configuration on a disk. */
   config?: Configuration;
   /** Every entry that was ever on a disk, keyed by index and term. `previous` is the preceding entry's term, or -1 if it is unknown. */
@@ -205,7 +206,7 @@ export class Watch {
   private checkVoters(server: string, history: GroupHistory, { view, stored: { first, log } }: Seen): void {
     const { entry, voters } = this.properties;
     if (voters === undefined) return;
-    let sets: readonly (readonly string[])[] | undefined;
+    let sets: Electorate | undefined;
     for (let k = first + log.length - 1; k > view.commit && sets === undefined; k--) sets = voters(entry(log.at(k - first)).content);
     const [expected = []] = sets ?? this.votersBefore(history, view.commit + 1);
     ensure(
@@ -215,7 +216,7 @@ export class Watch {
     );
   }
 
-  private votersBefore({ changes, configurations }: GroupHistory, index: number): readonly (readonly string[])[] {
+  private votersBefore({ changes, configurations }: GroupHistory, index: number): Electorate {
     return changes.findLast((change) => change.index < index)?.sets ?? configurations.slice(0, 1);
   }
 
@@ -330,7 +331,7 @@ export class Watch {
     const describe = (): string =>
       `entry ${k} is committed, but of ${all.join(' ')} these do not have it on their disks: ${all.filter(lacks).join(' ')}`;
     const isHeld = voters.some((names) => names.filter(lacks).length * 2 <= names.length);
-    ensure(isHeld, this.properties.durable, describe);
+    ensure(isHeld, 'CommittedIsDurable', describe);
   }
 
   /** Checks that a committed entry never changes. */
@@ -373,23 +374,26 @@ export class Watch {
   }
 }
 
-function ofTerm(x: unknown): { readonly term: number; readonly content: unknown } {
-  return { term: Number(propertiesOf(x).term), content: x };
-}
+/** The properties that Raft and pull-based Raft share. */
+const OF_BOTH_RAFTS = {
+  oneLeader: 'ElectionSafety',
+  oneEntry: 'LogMatching',
+  leaderHasAll: 'LeaderCompleteness',
+  termGrows: 'MonotonicTerm',
+  voteIsFinal: 'VoteIsFinal',
+  entry: (x: unknown) => ({ term: Number(propertiesOf(x).term), content: x }),
+  chained: true,
+};
+
+const readConfiguration = withFields({ term: read.index, version: read.index, voters: read.names });
 
 /** The properties that are checked for each protocol. */
 export const PROPERTIES: Readonly<Record<ProtocolName, Properties>> = {
   raft: {
-    oneLeader: 'ElectionSafety',
-    oneEntry: 'LogMatching',
-    leaderHasAll: 'LeaderCompleteness',
+    ...OF_BOTH_RAFTS,
     committedStays: 'StateMachineSafety',
-    durable: 'CommittedIsDurable',
-    termGrows: 'MonotonicTerm',
     commitGrows: 'MonotonicCommitIndex',
     leaderAppends: 'LeaderAppendOnly',
-    voteIsFinal: 'VoteIsFinal',
-    entry: ofTerm,
     voters: (x) => {
       const config = read.peek(x, 'config');
       const found = ['voters', 'outgoing']
@@ -397,36 +401,19 @@ export const PROPERTIES: Readonly<Record<ProtocolName, Properties>> = {
         .filter(({ length }) => length > 0);
       return found.length > 0 ? found : undefined;
     },
-    chained: true,
   },
   'pull-raft': {
-    oneLeader: 'ElectionSafety',
-    oneEntry: 'LogMatching',
-    leaderHasAll: 'LeaderCompleteness',
+    ...OF_BOTH_RAFTS,
     committedStays: 'CommitPointIsCommitted',
-    durable: 'CommittedIsDurable',
-    termGrows: 'MonotonicTerm',
     commitGrows: 'MonotonicCommitPoint',
     leaderAppends: 'PrimaryAppendOnly',
-    voteIsFinal: 'VoteIsFinal',
-    entry: ofTerm,
-    config: ({ meta }) => {
-      const config = read.peek(meta, 'config');
-      const found = [
-        read.index(read.peek(config, 'term')),
-        read.index(read.peek(config, 'version')),
-        read.names(read.peek(config, 'voters')),
-      ] as const;
-      return read.all(found) ? { term: found[0], version: found[1], voters: found[2] } : undefined;
-    },
-    chained: true,
+    config: ({ meta }) => readConfiguration(read.peek(meta, 'config')),
   },
   'multi-paxos': {
     // Each ballot belongs to one replica, so two replicas must never lead the same ballot.
     oneLeader: 'Agreement',
     oneEntry: 'OneValuePerBallot',
     committedStays: 'LogsAgree',
-    durable: 'CommittedIsDurable',
     termGrows: 'MonotonicMaxBal',
     commitGrows: 'MonotonicCommit',
     entry: (x) => {

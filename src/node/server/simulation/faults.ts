@@ -201,8 +201,8 @@ export class Faults<P extends Process> {
     const rest = names.filter((name) => !side.includes(name));
     const out = side.flatMap((from) => rest.map((to) => [from, to] as const));
     const back = out.map(([from, to]) => [to, from] as const);
-    const ways = kind === 'partition' ? [...out, ...back] : random.chance(0.5) ? out : back;
-    const arrow = kind === 'partition' ? '|' : ways === out ? '-/->' : '<-/-';
+    const arrow = kind === 'partition' ? '|' : random.pick(['-/->', '<-/-'] as const);
+    const ways = { '|': [...out, ...back], '-/->': out, '<-/-': back }[arrow];
     this.say(`partition for ${Math.round(length)} ms: ${side.join(' ')} ${arrow} ${rest.join(' ')}`);
     const mend = network.cut(ways);
     this.mends.push(mend);

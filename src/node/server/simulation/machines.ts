@@ -2,6 +2,7 @@ import { type Random, randomOf } from '../../../replica/random.ts';
 import type { Identity } from '../disk/identity.ts';
 import type { Envelope } from '../world/envelope.ts';
 import type { Cancel, Change, ChunkStore, Done, Key, World } from '../world/world.ts';
+import { compareKeys } from '../disk/records.ts';
 
 /** Simulated machines with clocks, disks and a network, all determined by a seed. Events happen one at a time, and take no simulated time. */
 
@@ -41,6 +42,11 @@ export class Network {
     };
   }
 
+  /** Blocks all links between two sides, in both directions. */
+  separate(side: readonly string[], rest: readonly string[]): () => void {
+    return this.cut(side.flatMap((a) => rest.flatMap((b) => [[a, b] as const, [b, a] as const])));
+  }
+
   isCut(from: string, to: string): boolean {
     return this.cuts.size > 0 && this.cuts.has(`${from}>${to}`);
   }
@@ -73,7 +79,7 @@ export interface Process {
 }
 
 /** Receives the events of the simulation. */
-interface Listener {
+export interface Listener {
   /** The machine's process has finished handling an event. */
   handled(machine: string): void;
   /** A process has ended. `error` is set if it failed by itself. */
@@ -271,9 +277,7 @@ export class Machines<P extends Process> {
 
   /** Runs the next event. Returns false if there is none until `end`. */
   step(end: number = Number.POSITIVE_INFINITY): boolean {
-    const next = this.events.next();
-    if (next === undefined || next > end) return false;
-    const due = this.events.pop();
+    const due = this.events.pop(end);
     if (due === undefined) return false;
     this.time = due.at;
     this.happen(due);
@@ -421,9 +425,7 @@ class Records {
   private readonly records: Map<string, readonly [Key, string]> = new Map();
 
   read(): readonly (readonly [Key, string])[] {
-    return [...this.records.values()].sort(
-      ([a], [b]) => a.group - b.group || (a.part < b.part ? -1 : a.part > b.part ? 1 : a.index - b.index),
-    );
+    return [...this.records.values()].sort(([a], [b]) => compareKeys(a, b));
   }
 
   get(key: Key): string | undefined {
@@ -481,17 +483,13 @@ class Events<R> {
     heap[n] = due;
   }
 
-  /** The time of the next event, if there is one. */
-  next(): number | undefined {
-    return this.heap[0]?.at;
-  }
-
-  pop(): Due<R> | undefined {
+  /** Removes the next event, unless it is later than `end`. */
+  pop(end: number): Due<R> | undefined {
     const { heap } = this;
     const [first] = heap;
+    if (first === undefined || first.at > end) return undefined;
     const last = heap.pop();
-    if (first === undefined || last === undefined || heap.length === 0) return first;
-    this.sink(last);
+    if (last !== undefined && heap.length > 0) this.sink(last);
     return first;
   }
 
