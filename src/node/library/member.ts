@@ -151,6 +151,13 @@ export function checkTimeout(timeout: number | undefined): void {
     throw new OptionError(`timeout must be a number of milliseconds above 0, not ${timeout}`);
 }
 
+function cancelling(cancel: Cancel, mayHaveApplied: boolean): Waiting['giveUp'] {
+  return () => {
+    cancel();
+    return mayHaveApplied;
+  };
+}
+
 function fails(error: Error): () => never {
   return () => {
     throw error;
@@ -259,11 +266,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     await this.look(options, () => {});
     return this.call(options, (settle) => {
       const cancel = this.host.server.firstGroup.snapshots.request((index) => settle(() => index));
-      const giveUp = (): boolean => {
-        cancel();
-        return true;
-      };
-      return { giveUp, reason: () => 'the snapshot is not finished; a large state needs a longer timeout' };
+      return { giveUp: cancelling(cancel, true), reason: () => 'the snapshot is not finished; a large state needs a longer timeout' };
     });
   }
 
@@ -283,11 +286,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private look<T>(options: CallOptions, use: (box: Box<S>) => T): Promise<T> {
     return this.call(options, (settle) => {
       const forget = this.addReader((box) => settle(() => use(box)));
-      const giveUp = (): boolean => {
-        forget();
-        return false;
-      };
-      return { giveUp };
+      return { giveUp: cancelling(forget, false) };
     });
   }
 
@@ -315,11 +314,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
         directory?.introduce(name, address, true);
       };
       forget = this.host.after(0, announce);
-      const giveUp = (): boolean => {
-        forget();
-        return true;
-      };
-      return { giveUp };
+      return { giveUp: cancelling(() => forget(), true) };
     });
   }
 
@@ -435,11 +430,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
         cancel();
         settle(state === 'reached' ? () => undefined : fails(new RejectedError(reason)));
       });
-      const giveUp = (): boolean => {
-        cancel();
-        return true;
-      };
-      return { giveUp, reason: () => last };
+      return { giveUp: cancelling(cancel, true), reason: () => last };
     });
   }
 

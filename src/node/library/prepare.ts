@@ -1,5 +1,5 @@
 import { assert } from '../../core/index.ts';
-import type { EmbeddedApplication } from '../server/application.ts';
+import { type EmbeddedApplication, loadAll } from '../server/application.ts';
 import type { Digest, Digester } from '../server/digests/digester.ts';
 import { cloneJson, firstDifference } from '../server/json.ts';
 import { runAll, type Steps } from '../server/world/steps.ts';
@@ -141,10 +141,7 @@ export function prepare<S, C>(machine: Machine<S, C>, warn: Warn = () => {}): Pr
     decode: readBatch,
     decodeResponse: (x) => (Array.isArray(x) ? x : undefined),
     save: (box) => (box.isLocal ? [] : saved(box, lineage)),
-    load: (pieces) => {
-      const loader = loaderOf(init, lineage);
-      return pieces.every(loader.add) ? loader.finish() : undefined;
-    },
+    load: (pieces) => loadAll(loaderOf(init, lineage), pieces),
     loader: () => loaderOf(init, lineage),
   };
   const withInitial = (batch: Batch): Batch => {

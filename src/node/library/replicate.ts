@@ -3,15 +3,16 @@ import { whyNoName } from '../../replica/names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName } from '../../replica/protocols/index.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import { eventLog, printWarnings } from '../server/events.ts';
-import { addressOf, OptionError, type ServerOptions } from '../server/options.ts';
+import { OptionError, type ServerOptions } from '../server/options.ts';
 import { startEmbedded } from '../server/start.ts';
 import type { Certificates } from '../server/tcp/peers.ts';
-import { messageOf } from '../server/world/errors.ts';
 import { realTimers } from '../server/world/world.ts';
 import { AbortError } from './errors.ts';
 import type { Apply, Inferred, Machine, Next, ResultOf, StateMachine } from './machine.ts';
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
 import { type Prepared, prepare, type Warn } from './prepare.ts';
+import { defined } from '../server/world/fields.ts';
+import { isAddress } from '../server/directory.ts';
 
 /** Starts a member with a folder and TCP connections. */
 
@@ -83,21 +84,8 @@ export function checkCommon(names: readonly string[], { protocol = 'raft', timeo
 
 /** @throws OptionError */
 export function serverOptions(options: MemberOptions): ServerOptions {
-  const {
-    name,
-    members,
-    address,
-    data,
-    heartbeat = 100,
-    election = 1000,
-    protocol,
-    cluster = 'library',
-    key,
-    tls,
-    insecure,
-    trace,
-    signal,
-  } = options;
+  const { name, members, address, data, heartbeat = 100, election = 1000, cluster = 'library', insecure, signal } = options;
+  const { protocol, key, tls, trace, bootstrap, syncFrom } = options;
   checkKeys(options, KNOWN);
   if (typeof members !== 'object' || members === null || Array.isArray(members))
     throw new OptionError("members must be an object of names and addresses, such as { a: '127.0.0.1:7001' }");
@@ -110,13 +98,8 @@ export function serverOptions(options: MemberOptions): ServerOptions {
   const own = members[name] ?? address;
   if (own === undefined) throw new OptionError(`members does not list ${name}. To join a running cluster, give it an address`);
   return {
-    ...(protocol && { protocol }),
-    ...(key !== undefined && { key }),
-    ...(tls && { tls }),
-    ...(trace !== undefined && { trace }),
+    ...defined({ protocol, key, tls, trace, bootstrap, syncFrom }),
     ...(signal && { signal }),
-    ...(options.bootstrap !== undefined && { bootstrap: options.bootstrap }),
-    ...(options.syncFrom !== undefined && { syncFrom: options.syncFrom }),
     ...(options.recoverWithout && { recoverWithout: options.recoverWithout }),
     cluster,
     insecure: insecure === true,
@@ -181,11 +164,7 @@ export async function startMember<S, C, R>(
     // A `nextTick` scheduled from a microtask runs after all other microtasks.
     afterCallers: (f) => queueMicrotask(() => process.nextTick(f)),
     whyNotAt: (name, address, hasVote) => {
-      try {
-        addressOf(address);
-      } catch (error) {
-        return messageOf(error);
-      }
+      if (!isAddress(address)) return `not HOST:PORT: ${JSON.stringify(address)}`;
       const known = directory.addressOf(name) ?? address;
       return hasVote && known !== address ? `${name} is a member already, at ${known}: move it with changeAddress` : undefined;
     },

@@ -57,6 +57,11 @@ export interface Loader<V> {
   finish(): V | undefined;
 }
 
+/** Implements `Application.load` with a loader. */
+export function loadAll<V>(into: Loader<V>, pieces: readonly unknown[]): V | undefined {
+  return pieces.every((piece) => into.add(piece)) ? into.finish() : undefined;
+}
+
 /** Numbers the sets of operations that the versions of an application support, from 1. Each format includes the earlier ones. */
 export interface LogFormats<V, O> {
   /** The newest format that this version supports. */

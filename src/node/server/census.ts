@@ -3,7 +3,7 @@ import type { View } from '../../replica/contract/runnable.ts';
 import { membersOf } from '../../replica/elections.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { Settings } from './server.ts';
-import { type Envelope, NO_GROUP } from './world/envelope.ts';
+import { type Envelope, NO_GROUP, type Send } from './world/envelope.ts';
 import { withFields } from './world/fields.ts';
 import type { World } from './world/world.ts';
 
@@ -18,24 +18,24 @@ export interface CensusGroup {
   survey(tell: () => void): void;
 }
 
-interface Parts {
+interface CensusParts {
   readonly settings: Pick<Settings, 'self' | 'heartbeat' | 'election'>;
   readonly world: Pick<World, 'now'>;
   readonly groups: () => readonly CensusGroup[];
   /** The newest format that all these servers have announced, or 0. */
   readonly announcedBy: (servers: readonly string[]) => number;
-  readonly send: (to: string, envelope: Envelope) => void;
+  readonly send: Send;
 }
 
 const readAnswer = withFields({ group: read.index, format: read.index });
 
 export class Census {
-  private readonly p: Parts;
+  private readonly p: CensusParts;
   /** The latest answer for each group. It expires after an election timeout, because an old server may be added meanwhile. */
   private readonly answers: Map<number, { readonly format: number; readonly until: number }> = new Map();
   private nextAt = Number.NEGATIVE_INFINITY;
 
-  constructor(p: Parts) {
+  constructor(p: CensusParts) {
     this.p = p;
   }
 

@@ -8,7 +8,7 @@ import type { Reports } from './reports.ts';
 import type { Rollbacks } from './rollbacks.ts';
 import type { Settings } from './server.ts';
 import type { Clock } from './waiting.ts';
-import type { Envelope } from './world/envelope.ts';
+import { type Envelope, type Send } from './world/envelope.ts';
 import type { World } from './world/world.ts';
 
 /** The access to a server's internals that the planned stop, the readiness check and the monitor share. */
@@ -24,21 +24,21 @@ export interface Controlled {
   readonly meter: LagMeter;
 }
 
-interface Parts {
+interface ControlParts {
   readonly settings: Settings;
   readonly world: Pick<World, 'now' | 'time' | 'after'>;
   readonly groups: readonly Controlled['group'][];
   readonly reports: Reports;
   readonly rollbacks: Pick<Rollbacks, 'status' | 'witness'>;
   readonly cuts: { readonly isIdle: boolean };
-  readonly send: (to: string, envelope: Envelope) => void;
+  readonly send: Send;
 }
 
 export class Control {
   readonly settings: Settings;
   readonly clock: Clock;
   readonly reports: Reports;
-  readonly rollbacks: Parts['rollbacks'];
+  readonly rollbacks: ControlParts['rollbacks'];
   readonly groups: readonly Controlled[];
   readonly disk: DiskWatch;
   /** Set when a planned stop begins. Other servers then neither count on this one nor hand over to it. */
@@ -46,9 +46,9 @@ export class Control {
   /** While it is set, new operations are refused as not executed. */
   isRefusing = false;
   readonly inquiries: Inquiries;
-  private readonly cuts: Parts['cuts'];
+  private readonly cuts: ControlParts['cuts'];
 
-  constructor(p: Parts) {
+  constructor(p: ControlParts) {
     const { settings, world, send } = p;
     this.settings = settings;
     this.clock = world;

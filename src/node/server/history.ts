@@ -51,6 +51,7 @@ function memberChanges(before: View, after: View): string {
 }
 
 export class History {
+  leadership: Leadership;
   /** The changes of leader that the monitor has not logged yet. */
   readonly leaders: Leadership[] = [];
   /** The other changes that it has not logged yet. */
@@ -61,24 +62,19 @@ export class History {
   private readonly election: number;
   private readonly world: Pick<World, 'now' | 'time'>;
   private view: View;
-  private latest: Leadership;
   private lastLeader: string | undefined;
   private clue: Clue | undefined;
   private loadingSince: number | undefined;
 
   constructor(self: string, election: number, world: Pick<World, 'now' | 'time'>, view: View) {
     [this.self, this.election, this.world, this.view] = [self, election, world, view];
-    this.latest = {
+    this.leadership = {
       leader: undefined,
       term: view.term,
       since: Math.floor(world.time()),
       cause: 'start',
       reason: `${self} has just started`,
     };
-  }
-
-  get leadership(): Leadership {
-    return this.latest;
   }
 
   /** Looks for a clue in a message that this server sends or receives. */
@@ -107,12 +103,12 @@ export class History {
     const { role, term, voters, learners } = view;
     const outgoing = outgoingIn(view);
     const leader = view.leader === this.self && role !== 'leader' ? undefined : view.leader;
-    if (leader !== this.latest.leader || (leader !== undefined && term !== this.latest.term)) {
+    if (leader !== this.leadership.leader || (leader !== undefined && term !== this.leadership.term)) {
       const why = leader === undefined ? this.whyNone(view) : this.whyLeader(leader, term);
       if (leader !== undefined) this.leaderChanges += 1;
       this.lastLeader = leader ?? this.lastLeader;
-      this.latest = { leader, term, since: Math.floor(this.world.time()), ...why };
-      if (this.leaders.push(this.latest) > MAX_KEPT) this.leaders.shift();
+      this.leadership = { leader, term, since: Math.floor(this.world.time()), ...why };
+      if (this.leaders.push(this.leadership) > MAX_KEPT) this.leaders.shift();
     }
     if (!sameNames(voters, before.voters) || !sameNames(learners, before.learners) || !sameNames(outgoing, outgoingIn(before)))
       this.add({ level: 'info', event: 'members', voters, learners, outgoing, reason: memberChanges(before, view) });
@@ -121,7 +117,7 @@ export class History {
   /** Adopts a leader's own account of its election, which other servers cannot observe. */
   learn(told: Leadership): void {
     const isSame = ({ leader, term, cause }: Leadership): boolean => cause === 'unknown' && leader === told.leader && term === told.term;
-    if (isSame(this.latest)) this.latest = told;
+    if (isSame(this.leadership)) this.leadership = told;
     const n = this.leaders.findIndex(isSame);
     if (n >= 0) this.leaders[n] = told;
   }
@@ -154,18 +150,18 @@ export class History {
     if (leader !== self) return { cause: 'unknown', reason: `${leader} appears to lead, but has not told this server why` };
     if (lastLeader === undefined) return { cause: 'timeout', reason: `${self} found no leader after its start` };
     if (lastLeader !== self) return { cause: 'timeout', reason: `${self} heard nothing from ${lastLeader} for an election timeout` };
-    if (this.latest.cause === 'lost-quorum' && this.latest.leader === undefined)
+    if (this.leadership.cause === 'lost-quorum' && this.leadership.leader === undefined)
       return { cause: 'timeout', reason: `${self} had lost its quorum, and no other server took over` };
     return { cause: 'new-ballot', reason: `${self} was the last leader, and was elected again` };
   }
 
   private whyNone({ term, voters }: View): Why {
-    const { self, latest } = this;
+    const { self, leadership } = this;
     const clue = this.recentClue();
     if (clue !== undefined) return { cause: clue.cause, reason: clue.reason };
-    if (latest.leader === self && !voters.includes(self)) return { cause: 'removed', reason: `${self} is no longer a voter` };
-    if (term > latest.term) return { cause: 'election', reason: `an election for term ${term} has begun` };
-    if (latest.leader === self) return { cause: 'unknown', reason: `${self} has stepped down` };
-    return { cause: 'timeout', reason: `${self} heard nothing from ${latest.leader} for an election timeout` };
+    if (leadership.leader === self && !voters.includes(self)) return { cause: 'removed', reason: `${self} is no longer a voter` };
+    if (term > leadership.term) return { cause: 'election', reason: `an election for term ${term} has begun` };
+    if (leadership.leader === self) return { cause: 'unknown', reason: `${self} has stepped down` };
+    return { cause: 'timeout', reason: `${self} heard nothing from ${leadership.leader} for an election timeout` };
   }
 }

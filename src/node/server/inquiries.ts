@@ -1,7 +1,7 @@
 import { answer, readRequest } from '../../client/index.ts';
 import { read } from '../../core/index.ts';
 import { CAUSES, type Leadership } from './history.ts';
-import type { Envelope } from './world/envelope.ts';
+import { type Envelope, type Send } from './world/envelope.ts';
 import type { Cancel } from './world/world.ts';
 
 /**
@@ -52,21 +52,21 @@ function standingIn(x: unknown): Standing | undefined {
   return { leadership, commit, applied, last, obstacle, unheard, withheldFrom, isStopping: read.peek(x, 'isStopping') === true };
 }
 
-interface Parts {
+interface InquiryParts {
   /** A client name that was never used before. */
   readonly client: string;
   readonly standing: (group: number) => Standing | undefined;
-  readonly send: (to: string, envelope: Envelope) => void;
+  readonly send: Send;
 }
 
 export class Inquiries {
-  private readonly p: Parts;
+  private readonly p: InquiryParts;
   private readonly prefix: string;
   /** By client name, because a refusal carries no serial number. */
   private readonly asked: Map<string, (heard?: Heard) => void> = new Map();
   private count = 0;
 
-  constructor(p: Parts) {
+  constructor(p: InquiryParts) {
     this.p = p;
     this.prefix = `${p.client}.${INQUIRY}.`;
   }

@@ -43,7 +43,7 @@ const GOAL = 'lockstep:goal';
 /** The leader pauses commands for a learner that lags by at most this many entries. */
 const MAX_LAG = 128;
 
-interface Parts {
+interface MembershipParts {
   readonly settings: Settings;
   readonly group: {
     readonly loop: Pick<Loop<unknown>, 'view' | 'change' | 'timers'>;
@@ -78,14 +78,14 @@ function nextStep({ be, name: j, force = false }: Goal, view: View): ClusterChan
 }
 
 export class Membership {
-  private readonly p: Parts;
+  private readonly p: MembershipParts;
   private readonly client: string;
   private readonly asked: Map<number, (progress: Progress) => void> = new Map();
   private serial = 0;
   /** The number of changes that this server has made for goals. */
   private changes = 0;
 
-  constructor(p: Parts) {
+  constructor(p: MembershipParts) {
     this.p = p;
     this.client = `${p.settings.gateway.client}.goals`;
   }

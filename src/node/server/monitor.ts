@@ -30,7 +30,7 @@ export interface Overview extends Status {
   readonly limits: readonly Limit[];
 }
 
-interface Parts {
+interface MonitorParts {
   readonly status: () => Status;
   readonly control: Control;
   readonly measureSpace: () => Promise<Space>;
@@ -55,7 +55,7 @@ const [BEHIND, CAUGHT_UP] = [10_000, 2000];
 const [NEAR, CLEAR] = [0.8, 0.7];
 
 export class Monitor {
-  private readonly p: Parts;
+  private readonly p: MonitorParts;
   private readonly sources: (() => readonly Limit[])[] = [memoryLimits];
   /** The last logged state of each subject. */
   private readonly states: Map<string, string> = new Map();
@@ -69,7 +69,7 @@ export class Monitor {
   private slowAt: number = Number.NEGATIVE_INFINITY;
   private isClosed = false;
 
-  constructor(p: Parts) {
+  constructor(p: MonitorParts) {
     this.p = p;
     this.timer = setInterval(() => this.look(), LOOK).unref();
     void this.measureSpace();

@@ -4,6 +4,7 @@ import type { ProtocolName } from '../../replica/protocols/index.ts';
 import type { Settings } from './server.ts';
 import type { Address } from './tcp/link.ts';
 import type { Certificates } from './tcp/peers.ts';
+import { defined } from './world/fields.ts';
 
 /** The options of `startServer`. */
 export interface ServerOptions {
@@ -66,10 +67,7 @@ export interface ServerOptions {
 
 /** An option is invalid, or contradicts another option. */
 export class OptionError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'OptionError';
-  }
+  override name = 'OptionError';
 }
 
 /** The most groups that one process may have. */
@@ -112,7 +110,7 @@ export function agreement(options: ServerOptions, firstMembers?: readonly string
     'accept-quorum': acceptQuorum?.toString(),
   };
   return {
-    asked: Object.fromEntries(Object.entries(asked).flatMap(([name, text]) => (text === undefined ? [] : [[name, text]]))),
+    asked: defined(asked),
     defaults: {
       cluster: 'lockstep',
       protocol: 'raft',
@@ -167,10 +165,7 @@ export function settingsFor(
     batchSize: 1_000_000,
     snapshotSize: 16_000_000,
     leastSnapshotSize: tuning?.snapshotSize ?? 4_000_000,
-    ...(leaseReads === undefined ? {} : { leaseReads }),
-    ...(clockDrift === undefined ? {} : { clockDrift }),
-    ...(syncFrom === undefined ? {} : { syncFrom }),
-    ...(recoverWithout === undefined ? {} : { recoverWithout }),
+    ...defined({ leaseReads, clockDrift, syncFrom, recoverWithout }),
     ...(agreed['accept-quorum'] === undefined ? {} : { acceptQuorum: Number(agreed['accept-quorum']) }),
     ...tuning,
     // This must be the same on all servers, or their state machines would diverge.

@@ -1,6 +1,6 @@
 import { read } from '../../core/index.ts';
 import { type Settings, type GroupStatus } from './server.ts';
-import { type Envelope, NO_GROUP } from './world/envelope.ts';
+import { type Envelope, NO_GROUP, type Send } from './world/envelope.ts';
 import { withFields } from './world/fields.ts';
 import type { World } from './world/world.ts';
 
@@ -24,22 +24,22 @@ const BEATS = 3;
 
 const readPositions = read.list(withFields({ commit: read.index, applied: read.index }));
 
-interface Parts {
+interface ReportParts {
   readonly world: Pick<World, 'now'>;
   /** The servers to report to. */
   readonly others: () => readonly string[];
   readonly positions: () => readonly Position[];
-  readonly send: (to: string, envelope: Envelope) => void;
+  readonly send: Send;
 }
 
 export class Reports {
-  private readonly p: Parts;
+  private readonly p: ReportParts;
   private readonly latest: Map<string, Report> = new Map();
   /** The servers that have reported since this one did. They get an answer, because a new member does not know yet who the others are. */
   private readonly callers: Set<string> = new Set();
   private beats = 0;
 
-  constructor(p: Parts) {
+  constructor(p: ReportParts) {
     this.p = p;
   }
 

@@ -10,7 +10,7 @@ import { isLedgerRecord, Ledger } from './rollback/ledger.ts';
 import { Peer } from './rollback/peer.ts';
 import { type Recovery, recoveryOf, type Standing } from './rollback/recovery.ts';
 import type { GroupStatus, Settings } from './server.ts';
-import { type Envelope, NO_GROUP } from './world/envelope.ts';
+import { type Envelope, NO_GROUP, type Send } from './world/envelope.ts';
 import type { Change, World } from './world/world.ts';
 
 /**
@@ -33,7 +33,7 @@ interface Group {
 
 const hasOnlyVoter = ({ loop }: Group, name: string): boolean => electors(loop.view).join() === name;
 
-interface Parts {
+interface RollbackParts {
   readonly settings: Settings;
   readonly world: Pick<World, 'time'>;
   /** All records on the disk. */
@@ -41,35 +41,31 @@ interface Parts {
   readonly groups: readonly Group[];
   /** All other servers that are listed, or are members of a group. */
   readonly others: () => readonly string[];
-  readonly send: (to: string, envelope: Envelope) => void;
+  readonly send: Send;
   /** Schedules a turn. */
   readonly wake: () => void;
-}
-
-/**
- * The check after a start. Its timeout begins with the first answer, because a server without a quorum cannot do anything anyway. It is
- * counted in heartbeats, so that a pause of the process does not use it up.
- */
-interface Check {
-  beatsLeft: number;
 }
 
 export class Rollbacks {
   /** The server that found the folder to be old. It stays set after the recovery, until this server stops. */
   witness: string | undefined;
-  private readonly p: Omit<Parts, 'records'>;
+  private readonly p: Omit<RollbackParts, 'records'>;
   private readonly ledger: Ledger;
   private readonly peers: Map<string, Peer> = new Map();
   /** Each group's state at the start. */
   private readonly first: readonly (Pick<Standing, 'rank' | 'term'> & { readonly last: number })[];
-  private check: Check | undefined;
+  /**
+   * The check after a start. Its timeout begins with the first answer, because a server without a quorum cannot do anything anyway.
+   * It is counted in heartbeats, so that a pause of the process does not use it up.
+   */
+  private check: { beatsLeft: number } | undefined;
   /** For each group, while the folder is old. A group that has caught up keeps its last value, and recovers again only after a restart. */
   private recoveries: readonly Recovery[] = [];
   private serial = 0;
   private quietBeats = 0;
 
   /** @throws Error if the folder's history is damaged */
-  constructor({ records, ...p }: Parts) {
+  constructor({ records, ...p }: RollbackParts) {
     this.p = p;
     const own = records.filter(([key]) => isLedgerRecord(key));
     this.ledger = new Ledger(own, p.settings.gateway.client, Math.max(0, Math.floor(p.world.time())));
@@ -207,7 +203,8 @@ export class Rollbacks {
       // No other voter shares its new entries, so one old folder does not stop all intact servers.
       if (finding === 'alone') return 'diverged';
     }
-    return knowsItIsOld ? 'recovering' : hasLostWrites ? 'old' : 'intact';
+    if (knowsItIsOld) return 'recovering';
+    return hasLostWrites ? 'old' : 'intact';
   }
 
   /** Another server remembers writes that this folder lacks. */

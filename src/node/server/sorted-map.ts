@@ -2,7 +2,7 @@ import { asGiven } from '../../core/assert.ts';
 import { changed, entriesOf, type Tree, TreeBuilder, valueAt } from './sorted-tree.ts';
 
 /** The constructor's argument for a tree that exists already. Users cannot create it. */
-class Parts {
+class BuiltTree {
   readonly root: Tree;
   readonly size: number;
   readonly isFrozen: boolean;
@@ -14,13 +14,13 @@ class Parts {
   }
 }
 
-function partsOf(entries: Iterable<readonly [string, unknown]>): Parts {
+function treeFrom(entries: Iterable<readonly [string, unknown]>): BuiltTree {
   const sorted = [...entries]
     .map(([key, value]) => ({ key: String(key), value }))
     .sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)));
   const builder = new TreeBuilder(false);
   for (const [n, { key, value }] of sorted.entries()) if (value !== undefined && key !== sorted[n + 1]?.key) builder.add(key, value);
-  return new Parts(builder.finish(), builder.size, true);
+  return new BuiltTree(builder.finish(), builder.size, true);
 }
 
 /**
@@ -52,7 +52,7 @@ export class SortedMap<V> implements Iterable<[string, V]> {
 
   /** If a key occurs twice, its last value counts. */
   constructor(entries: Iterable<readonly [string, V]> = []) {
-    const { root, size, isFrozen } = entries instanceof Parts ? entries : partsOf(entries);
+    const { root, size, isFrozen } = entries instanceof BuiltTree ? entries : treeFrom(entries);
     this.#root = root;
     this.#size = size;
     Object.defineProperty(this, 'contents', CONTENTS);
@@ -106,7 +106,7 @@ export class SortedMap<V> implements Iterable<[string, V]> {
 }
 
 export function mapOf<V>(root: Tree, size: number, isFrozen: boolean = true): SortedMap<V> {
-  return new SortedMap<V>(asGiven(new Parts(root, size, isFrozen)));
+  return new SortedMap<V>(asGiven(new BuiltTree(root, size, isFrozen)));
 }
 
 /** An instance of a subclass does not count, because a snapshot could not restore it. */

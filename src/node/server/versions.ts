@@ -6,7 +6,7 @@ import { type LogFormats, UnreadableError } from './application.ts';
 import { Census, type CensusGroup } from './census.ts';
 import type { Admission } from './gateway.ts';
 import type { FormatStatus, Settings } from './server.ts';
-import type { Envelope } from './world/envelope.ts';
+import { type Envelope, type Send } from './world/envelope.ts';
 import type { Change, Key, World } from './world/world.ts';
 
 /**
@@ -36,18 +36,18 @@ interface Peer {
 
 const SILENT: Peer = { supports: 1, announces: false };
 
-interface Parts<V, O> {
+interface VersionParts<V, O> {
   readonly formats: LogFormats<V, O>;
   readonly settings: Settings;
   readonly world: Pick<World, 'now' | 'upgraded'>;
   /** The record that is on the disk. */
   readonly stored: string | undefined;
   readonly groups: () => readonly (CensusGroup & { readonly machine: { value(): V } })[];
-  readonly send: (to: string, envelope: Envelope) => void;
+  readonly send: Send;
 }
 
 export class Versions<V, O> {
-  private readonly p: Parts<V, O>;
+  private readonly p: VersionParts<V, O>;
   private readonly peers: Map<string, Peer> = new Map();
   /** The servers that were not heard since the last older member was upgraded or removed. They may have been rolled back before that. */
   private unheard: Set<string> = new Set();
@@ -62,7 +62,7 @@ export class Versions<V, O> {
   private awaitsSeal: boolean;
 
   /** @throws UnreadableError if the disk has a format that this version does not support */
-  constructor(p: Parts<V, O>) {
+  constructor(p: VersionParts<V, O>) {
     this.p = p;
     this.census = new Census({ ...p, announcedBy: (servers) => this.announcedBy(servers) });
     this.awaitsSeal = p.world.upgraded !== undefined;

@@ -1,6 +1,6 @@
 import { createServer, type Socket } from 'node:net';
 import { STOPPING } from '../server/gateway.ts';
-import type { Status } from '../server/server.ts';
+import { type Status, type GroupStatus } from '../server/server.ts';
 import { listen } from '../server/tcp/listen.ts';
 import { until } from '../server/waiting.ts';
 import { LAST_ANSWERS, type Listening, untilQuiet } from './access/port.ts';
@@ -22,54 +22,31 @@ interface Figures {
   readonly seconds: number;
 }
 
-type Section = readonly (readonly [name: string, value: string | number])[];
+type Section = Readonly<Record<string, string | number>>;
 
 function sectionsOf(status: Status, figures: Figures): Readonly<Record<string, Section>> {
   const { self, protocol, groups, members } = status;
+  const lineOf = (g: GroupStatus): string =>
+    `role=${g.role},term=${g.term},leader=${g.leader ?? ''},commit=${g.commit},applied=${g.applied},last=${g.last}`;
+  const ofGroups = Object.fromEntries(groups.map((g) => [`group${g.group}`, lineOf(g)]));
   return {
-    server: [
-      ['redis_version', REDIS_VERSION],
-      ['redis_mode', 'standalone'],
-      ['server_name', 'lockstep'],
-      ['process_id', process.pid],
-      ['tcp_port', figures.port],
-      ['uptime_in_seconds', Math.floor(figures.seconds)],
-    ],
-    clients: [
-      ['connected_clients', figures.clients],
-      ['maxclients', figures.maxClients],
-    ],
+    server: {
+      redis_version: REDIS_VERSION,
+      redis_mode: 'standalone',
+      server_name: 'lockstep',
+      process_id: process.pid,
+      tcp_port: figures.port,
+      uptime_in_seconds: Math.floor(figures.seconds),
+    },
+    clients: { connected_clients: figures.clients, maxclients: figures.maxClients },
     // Clients hold back their commands while `loading` is set. A node never sets it.
-    persistence: [
-      ['loading', 0],
-      ['aof_enabled', 1],
-    ],
+    persistence: { loading: 0, aof_enabled: 1 },
     // A node never evicts keys.
-    memory: [
-      ['maxmemory', 0],
-      ['maxmemory_policy', 'noeviction'],
-    ],
-    stats: [
-      ['total_connections_received', figures.connections],
-      ['total_commands_processed', figures.commands],
-    ],
+    memory: { maxmemory: 0, maxmemory_policy: 'noeviction' },
+    stats: { total_connections_received: figures.connections, total_commands_processed: figures.commands },
     // Every node accepts every command, so each reports itself as a master.
-    replication: [
-      ['role', 'master'],
-      ['connected_slaves', 0],
-    ],
-    lockstep: [
-      ['node', self],
-      ['protocol', protocol],
-      ['members', members.join(',')],
-      ...groups.map(
-        (g) =>
-          [
-            `group${g.group}`,
-            `role=${g.role},term=${g.term},leader=${g.leader ?? ''},commit=${g.commit},applied=${g.applied},last=${g.last}`,
-          ] as const,
-      ),
-    ],
+    replication: { role: 'master', connected_slaves: 0 },
+    lockstep: { node: self, protocol, members: members.join(','), ...ofGroups },
   };
 }
 
@@ -79,7 +56,7 @@ function infoOf(status: Status, figures: Figures, wanted: readonly string[]): st
   const chosen = Object.entries(sectionsOf(status, figures)).filter(([name]) => isAll || wanted.includes(name));
   return chosen
     .map(([name, section]) => {
-      const lines = section.map(([field, value]) => `${field}:${value}\r\n`);
+      const lines = Object.entries(section).map(([field, value]) => `${field}:${value}\r\n`);
       return `# ${name.charAt(0).toUpperCase()}${name.slice(1)}\r\n${lines.join('')}`;
     })
     .join('\r\n');

@@ -1,8 +1,6 @@
 import { OptionError, type ServerOptions } from '../server/options.ts';
 import { checkVoters } from '../server/readiness.ts';
 import { published, type RunningServer, startEmbedded } from '../server/start.ts';
-import type { Listening } from './access/port.ts';
-import { checkHost } from './access/port.ts';
 import { type Access, accessBy, accessOf } from './access/users.ts';
 import { probeOf } from './http/health.ts';
 import { serveHttp } from './http/index.ts';
@@ -11,6 +9,7 @@ import { EventLoopMeter, nodeOverview } from './http/overview.ts';
 import { keyStore } from './kv/key-store.ts';
 import type { KvOp, KvResponse } from './kv/operations.ts';
 import { serveResp } from './serve-resp.ts';
+import { checkHost, type Listening } from './access/port.ts';
 
 /** Starts a server of the key-value store, with its ports for clients of Redis and HTTP. */
 
@@ -76,7 +75,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       latencies: clients.latencies,
       cut: running.cut,
       unmeasured: running.server,
-      overview: () => nodeOverview(started.monitor.overview(), running, meter),
+      overview: () => nodeOverview(started, meter),
       checkVoters: () => checkVoters(started.server.control, running.server.status(), probeOf),
     });
     listening.push(http);

@@ -36,7 +36,7 @@ export interface Call {
   refused(): void;
 }
 
-interface Parts<V, O, R> {
+interface ReplayParts<V, O, R> {
   readonly subject: Subject<V, O, R>;
   /** Returns the first state of a restored cluster. */
   readonly restored: (() => V) | undefined;
@@ -51,7 +51,7 @@ export function startingWith<V, O, R>(app: EmbeddedApplication<V, O, R>, init: V
 }
 
 export class Replay<V, O, R> {
-  private readonly p: Parts<V, O, R>;
+  private readonly p: ReplayParts<V, O, R>;
   private readonly app: EmbeddedApplication<V, O, R>;
   private readonly machine: Replicated<V, O, R>;
   /** The state after each index, as JSON, because an application may change its state in place. */
@@ -67,7 +67,7 @@ export class Replay<V, O, R> {
   private readonly answers: (() => void)[] = [];
   private time = 0;
 
-  constructor(p: Parts<V, O, R>) {
+  constructor(p: ReplayParts<V, O, R>) {
     this.p = p;
     this.app = this.newApp();
     const { machine, executeInSteps: _, ...app } = this.app;

@@ -12,7 +12,7 @@ const STEP = { time: 20, shortTime: 8, length: 2 ** 19 } as const;
 /** This many chunks are read while an earlier one is being loaded. */
 const READ_AHEAD = 2;
 
-interface Parts {
+interface LoaderParts {
   readonly chunks: Chunks;
   readonly world: Pick<World, 'now' | 'soon'>;
   readonly guard: Guard;
@@ -29,7 +29,7 @@ interface Portion {
  * Loads a snapshot in the background, a few lines per step.
  * @param known the position of the machine that `restorer` starts from, or `undefined` if it needs the base
  */
-export function load(p: Parts, manifest: Manifest, known: number | undefined, restorer: Restorer, done: () => void): void {
+export function load(p: LoaderParts, manifest: Manifest, known: number | undefined, restorer: Restorer, done: () => void): void {
   const { base, commands, tail } = manifest;
   const portions: Portion[] = [
     ...(known === undefined ? base.chunks.map((chunk) => ({ chunk })) : []),
@@ -44,7 +44,13 @@ export function load(p: Parts, manifest: Manifest, known: number | undefined, re
 }
 
 /** Passes all lines to the restorer in the background. @param time the milliseconds of one step */
-export function loadPortions(p: Parts, portions: readonly Portion[], restorer: Restorer, done: () => void, time: number = STEP.time): void {
+export function loadPortions(
+  p: LoaderParts,
+  portions: readonly Portion[],
+  restorer: Restorer,
+  done: () => void,
+  time: number = STEP.time,
+): void {
   let [requested, length, isWaiting] = [0, 0, false];
 
   const readAhead = (current: number): void => {

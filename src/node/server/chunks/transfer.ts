@@ -21,7 +21,7 @@ export interface Offer {
   deliver(manifest: Manifest): void;
 }
 
-interface Parts {
+interface TransferParts {
   readonly group: number;
   readonly chunks: Chunks;
   readonly world: Pick<World, 'now'>;
@@ -53,12 +53,12 @@ interface Incoming {
  * and newer snapshots, and a server that is only a little behind fetches only commands.
  */
 export class Transfer {
-  private readonly p: Parts;
+  private readonly p: TransferParts;
   private incoming: Incoming | undefined;
   private readonly asked: Map<string, 'requested' | 'writing'> = new Map();
   private lentAt = Number.NEGATIVE_INFINITY;
 
-  constructor(p: Parts) {
+  constructor(p: TransferParts) {
     this.p = p;
     p.transfers.add(this);
   }

@@ -1,4 +1,4 @@
-import { type Envelope, NO_GROUP } from '../world/envelope.ts';
+import { type Envelope, NO_GROUP, type Send } from '../world/envelope.ts';
 import { DivergenceError } from './digester.ts';
 import { describe, type Journal } from './journal.ts';
 import type { Kind } from './track.ts';
@@ -16,20 +16,20 @@ const BEATS = 3;
 /** The most digests of one kind in a statement. */
 const MAX_SAMPLES = 4096;
 
-interface Parts<V, R> {
+interface DisputeParts<V, R> {
   readonly settings: { readonly self: string; readonly heartbeat: number; readonly election: number };
   readonly journal: Journal<V, R>;
   /** See `Statement`. */
   readonly since: number;
   readonly voters: () => readonly string[];
-  readonly send: (to: string, envelope: Envelope) => void;
+  readonly send: Send;
   readonly warn: (reason: string) => void;
 }
 
 export class Disputes<V, R> {
   /** Set once this server has lost a dispute. */
   defeat: DivergenceError | undefined;
-  private readonly p: Parts<V, R>;
+  private readonly p: DisputeParts<V, R>;
   private readonly witnesses: Map<string, Witness> = new Map();
   /** The servers that were heard since the last round of statements. */
   private readonly present: Set<Witness> = new Set();
@@ -40,7 +40,7 @@ export class Disputes<V, R> {
   /** The sum of the latest digests' positions at the last round of statements. */
   private told = 0;
 
-  constructor(p: Parts<V, R>) {
+  constructor(p: DisputeParts<V, R>) {
     this.p = p;
     this.timeout = Math.max(2 * BEATS, p.settings.election / p.settings.heartbeat);
   }

@@ -25,6 +25,7 @@ export class Journal<V, R> {
   readonly tracks: Readonly<Record<Kind, Track>>;
   /** The positions at which other servers took their latest digests of the state. */
   wanted: readonly number[] = [];
+  isOn = true;
   private readonly digester: Digester<V, R>;
   private readonly world: Pick<World, 'now'>;
   private background: Steps | undefined;
@@ -32,17 +33,12 @@ export class Journal<V, R> {
   private taken = 0;
   private cost = 0;
   private saved: { readonly amount: number; readonly at: number };
-  private isDiscarded = false;
 
   constructor(digester: Digester<V, R>, records: Records, world: Pick<World, 'now'>) {
     [this.digester, this.world] = [digester, world];
     this.tracks = { outcome: new Track('outcome', records), state: new Track('state', records) };
     this.saved = { amount: ALLOWANCE.saved, at: world.now() };
     if (!digester.isOn) this.discard();
-  }
-
-  get isOn(): boolean {
-    return !this.isDiscarded;
   }
 
   get hasWork(): boolean {
@@ -56,7 +52,7 @@ export class Journal<V, R> {
 
   /** Call it after each entry. @param executed absent if the entry executed no operation @throws DivergenceError */
   *applied(position: number, value: V, executed: { readonly response: R } | undefined): Steps {
-    if (this.isDiscarded) return;
+    if (!this.isOn) return;
     if (executed !== undefined) this.record('outcome', [position, yield* this.digester.outcome(executed.response, value)]);
     if (this.isDue(position)) yield* this.takeState(position, value);
   }
@@ -74,7 +70,7 @@ export class Journal<V, R> {
 
   /** Deletes all digests, and takes no more. */
   discard(): void {
-    this.isDiscarded = true;
+    this.isOn = false;
     for (const kind of KINDS) this.tracks[kind].dropBefore(Number.POSITIVE_INFINITY);
   }
 
@@ -125,7 +121,7 @@ export class Journal<V, R> {
   private record(kind: Kind, sample: Sample): void {
     const [position] = sample;
     const track = this.tracks[kind];
-    if (this.isDiscarded) return;
+    if (!this.isOn) return;
     if (position > track.last) track.append(sample);
     else if (!agree(track.at(position) ?? sample, sample)) throw new DivergenceError(`${describe(kind, position)} than before its restart`);
   }

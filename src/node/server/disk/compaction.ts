@@ -24,19 +24,15 @@ interface Held {
   text: string | undefined;
 }
 
-function idOf({ group, part, index }: Key): string {
+export function idOf({ group, part, index }: Key): string {
   return `${group} ${part} ${index}`;
 }
 
 export class Contents {
-  private readonly held: Map<string, Held> = new Map();
-  private bytes = 0;
-  private written = 0;
-
   /** The total size of all values, in bytes. */
-  get length(): number {
-    return this.bytes;
-  }
+  length = 0;
+  private readonly held: Map<string, Held> = new Map();
+  private written = 0;
 
   /**
    * Applies a record's changes to the index.
@@ -47,12 +43,12 @@ export class Contents {
     for (const { key, place } of changesIn(record)) {
       const id = idOf(key);
       const before = this.held.get(id);
-      if (before !== undefined) this.bytes -= before.to - before.from;
+      if (before !== undefined) this.length -= before.to - before.from;
       if (place === undefined) {
         this.held.delete(id);
         continue;
       }
-      this.bytes += place.to - place.from;
+      this.length += place.to - place.from;
       const text = isRead ? record.toString('utf8', place.from, place.to) : undefined;
       // Deleting the key first would keep the map in write order, but V8 then searches past every earlier deletion of that key.
       this.held.set(id, { key, order: this.written++, file, at, from: place.from, to: place.to, text });

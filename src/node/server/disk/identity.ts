@@ -72,10 +72,7 @@ const { fieldsOf, flag, name, peek, record, text } = read;
 
 /** The data folder is damaged, in use, or belongs to another server or cluster, so the server must not start with it. */
 export class StoreError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'StoreError';
-  }
+  override name = 'StoreError';
 }
 
 /** Replaces a file atomically, and blocks until it is durable. */

@@ -24,19 +24,12 @@ export const BLOCK = 4096;
 export const HEAD = 15;
 const CHANGE_HEAD = 15;
 const REMOVED = 0xffff_ffff;
-/** The stored code of each part, which is also its sort order. Existing codes must never change. */
-const CODES: Readonly<Record<Key['part'], number>> = { log: 0, machine: 1, meta: 2, snapshot: 3 };
-const PARTS: ReadonlyMap<number, Key['part']> = new Map(
-  Object.entries(CODES).flatMap(([name, code]) => (isPart(name) ? [[code, name] as const] : [])),
-);
-
-function isPart(name: string): name is Key['part'] {
-  return Object.hasOwn(CODES, name);
-}
+/** A part's index is its stored code, and also its sort order. Existing codes must never change. */
+const PARTS: readonly Key['part'][] = ['log', 'machine', 'meta', 'snapshot'];
 
 /** Orders keys by group, part and index. */
 export function compareKeys(a: Key, b: Key): number {
-  return a.group - b.group || CODES[a.part] - CODES[b.part] || a.index - b.index;
+  return a.group - b.group || PARTS.indexOf(a.part) - PARTS.indexOf(b.part) || a.index - b.index;
 }
 
 /** `begin` opens a log file, `changes` holds one write, and `end` closes a file. */
@@ -85,7 +78,7 @@ export function encodeRecord(seed: number, number: number, kind: Kind, changes: 
     const size = typeof value === 'string' ? bytes.write(value, from) : (value?.length ?? 0);
     if (typeof value === 'object') bytes.set(value, from);
     bytes.writeUInt32LE(key.group, at);
-    bytes.writeUInt8(CODES[key.part], at + 4);
+    bytes.writeUInt8(PARTS.indexOf(key.part), at + 4);
     bytes.writeUIntLE(key.index, at + 5, 6);
     bytes.writeUInt32LE(value === undefined ? REMOVED : size, at + 11);
     at = from + size;
@@ -133,7 +126,7 @@ export function changesIn(bytes: Buffer): readonly { readonly key: Key; readonly
   const end = HEAD + bytes.readUInt32LE(4);
   for (let at = HEAD; at < end; ) {
     const size = bytes.readUInt32LE(at + 11);
-    const part = PARTS.get(bytes.readUInt8(at + 4));
+    const part = PARTS[bytes.readUInt8(at + 4)];
     if (part === undefined) throw new Error('a record with a part that there is not');
     const key: Key = { group: bytes.readUInt32LE(at), part, index: bytes.readUIntLE(at + 5, 6) };
     const from = at + CHANGE_HEAD;

@@ -3,6 +3,7 @@ import type { Identity } from '../disk/identity.ts';
 import type { Envelope } from '../world/envelope.ts';
 import type { Cancel, Change, ChunkStore, Done, Key, World } from '../world/world.ts';
 import { compareKeys } from '../disk/records.ts';
+import { idOf } from '../disk/compaction.ts';
 
 /** Simulated machines with clocks, disks and a network, all determined by a seed. Events happen one at a time, and take no simulated time. */
 
@@ -417,8 +418,6 @@ export class Machines<P extends Process> {
     if (machine.run === run) this.end(machine, undefined);
   }
 }
-
-const idOf = ({ group, part, index }: Key): string => `${group}/${part}/${index}`;
 
 /** The contents of a machine's disk, which survive its processes. */
 class Records {

@@ -74,10 +74,7 @@ function lengthOf(bytes: Uint8Array): Buffer {
 
 /** The peer has violated the wire protocol, so the connection must be closed. */
 export class FrameError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'FrameError';
-  }
+  override name = 'FrameError';
 }
 
 const LENGTH_SIZE = 4;

@@ -20,3 +20,8 @@ export function withFields<T, U = object>(required: Readers<T>, optional?: Reade
 export function oneOf<T>(values: readonly T[]): read.Reader<T> {
   return (x) => values.find((known) => known === x);
 }
+
+/** Leaves out the fields that are `undefined`, so that they do not hide a default. */
+export function defined<T extends object>(fields: T): { readonly [K in keyof T]?: Exclude<T[K], undefined> } {
+  return asRead(Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)));
+}

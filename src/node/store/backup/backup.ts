@@ -49,10 +49,7 @@ interface End {
 
 /** A backup is invalid, truncated or modified. */
 export class BackupError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'BackupError';
-  }
+  override name = 'BackupError';
 }
 
 /** Tests for ASCII, ten times as fast as a regular expression would. */

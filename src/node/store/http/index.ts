@@ -3,7 +3,6 @@ import type { Cutting } from '../../server/create-server.ts';
 import { STOPPING } from '../../server/gateway.ts';
 import type { Latencies } from '../../server/histogram.ts';
 import type { Verdict } from '../../server/readiness.ts';
-import type { Server } from '../../server/server.ts';
 import { listen } from '../../server/tcp/listen.ts';
 import { until } from '../../server/waiting.ts';
 import { messageOf } from '../../server/world/errors.ts';
@@ -11,14 +10,13 @@ import { LAST_ANSWERS, type Listening, untilQuiet } from '../access/port.ts';
 import type { Access } from '../access/users.ts';
 import { LONGEST_LINE } from '../backup/backup.ts';
 import type { Store } from '../kv/data/store.ts';
-import type { KvResponse, StoreOp } from '../kv/operations.ts';
 import { Health } from './health.ts';
 import { keyIn, operate, putOf } from './keys.ts';
 import { METRICS_TYPE, metricsOf, monitorMetricsOf } from './metrics.ts';
 import { backup, change, membershipIn, pour, restore } from './operators.ts';
 import type { NodeOverview } from './overview.ts';
-import { Readiness } from './ready.ts';
 import { type Answer, bodyOf, checkOrigin, checkUser, HttpError } from './requests.ts';
+import { type StoreServer } from '../kv/key-store.ts';
 
 interface HttpOptions {
   readonly host: string;
@@ -31,7 +29,7 @@ interface HttpOptions {
   /** Takes a consistent snapshot of all groups, for backups. */
   readonly cut: Cutting<Store>['cut'];
   /** The server for the reads of `/health`, which must not count as operations of clients. */
-  readonly unmeasured?: Server<StoreOp, KvResponse>;
+  readonly unmeasured?: StoreServer;
   /** Adds the monitor's measurements to `/status` and `/metrics`. */
   readonly overview?: () => NodeOverview;
   /** Without it, `/ready` answers 503. */
@@ -40,7 +38,6 @@ interface HttpOptions {
 
 interface Context extends HttpOptions {
   readonly health: Health;
-  readonly readiness: Readiness;
   isStopping: boolean;
 }
 
@@ -48,6 +45,9 @@ interface Context extends HttpOptions {
 const MONITORING: ReadonlySet<string> = new Set(['/status', '/metrics', '/health', '/ready']);
 
 const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?', 1).join('');
+
+const NOT_READY: Answer = { status: 503, body: { ready: false, reasons: ['this server is stopping'] } };
+const cannotAsk = async (): Promise<Verdict> => ({ reasons: ['this server cannot ask the voters'], lagUnknown: [] });
 
 const MAX_CONNECTIONS = 1000;
 /** The time limit for receiving a request, in milliseconds. */
@@ -61,8 +61,8 @@ function methodsAt(
   path: string,
   key: string | undefined,
   request: IncomingMessage,
-  server: Server<StoreOp, KvResponse>,
-  { latencies, cut, health, readiness, overview, isStopping }: Context,
+  server: StoreServer,
+  { latencies, cut, health, checkVoters = cannotAsk, overview, isStopping }: Context,
 ): Methods {
   if (key !== undefined) {
     return {
@@ -77,9 +77,7 @@ function methodsAt(
     case '/health':
       return { GET: () => health.check() };
     case '/ready':
-      return {
-        GET: () => (isStopping ? { status: 503, body: { ready: false, reasons: ['this server is stopping'] } } : readiness.check()),
-      };
+      return { GET: () => (isStopping ? NOT_READY : health.checkReady(checkVoters)) };
     case '/metrics':
       return {
         GET: () => {
@@ -105,7 +103,7 @@ function methodsAt(
   }
 }
 
-async function answer(request: IncomingMessage, server: Server<StoreOp, KvResponse>, options: Context): Promise<Answer> {
+async function answer(request: IncomingMessage, server: StoreServer, options: Context): Promise<Answer> {
   checkOrigin(request, options.host);
   const path = pathOf(request);
   const key = /^\/kv\/(.+)$/.exec(path)?.[1];
@@ -145,10 +143,8 @@ function respond(request: IncomingMessage, response: ServerResponse, { status, b
  * Serves a node's status, metrics, operator commands and keys over HTTP. docs/running.md lists the paths.
  * @throws Error if the port is not available
  */
-export async function serveHttp(server: Server<StoreOp, KvResponse>, options: HttpOptions): Promise<Listening> {
-  const { unmeasured = server, checkVoters = async () => ({ reasons: ['this server cannot ask the voters'], lagUnknown: [] }) } = options;
-  const health = new Health(unmeasured);
-  const context: Context = { ...options, health, readiness: new Readiness(health, checkVoters), isStopping: false };
+export async function serveHttp(server: StoreServer, options: HttpOptions): Promise<Listening> {
+  const context: Context = { ...options, health: new Health(options.unmeasured ?? server), isStopping: false };
   /** `accepted` counts the unanswered commands from before a stop, and `open` all unanswered requests. */
   const counts = { accepted: 0, open: 0, connections: 0, refusals: 0 };
   let lastCommandAt = Number.NEGATIVE_INFINITY;

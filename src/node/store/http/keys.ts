@@ -1,10 +1,10 @@
 import { isUtf8 } from 'node:buffer';
 import { match, P } from 'ts-pattern';
 import { propertiesOf } from '../../../core/assert.ts';
-import type { Result, Server } from '../../server/server.ts';
 import { bytesIn } from '../backup/backup.ts';
 import { type KvResponse, refusalOf, type StoreOp } from '../kv/operations.ts';
 import { type Answer, HttpError } from './requests.ts';
+import { submit, type StoreServer } from '../kv/key-store.ts';
 
 /** Keys and values over HTTP. Values are UTF-8 strings, or base64 for other bytes. */
 
@@ -69,10 +69,10 @@ function answerTo(op: StoreOp, response: KvResponse): Answer {
 }
 
 /** Executes an operation on one key. A client may retry after 503, but not after 504, because the operation may have been executed. */
-export async function operate(server: Server<StoreOp, KvResponse>, op: StoreOp): Promise<Answer> {
+export async function operate(server: StoreServer, op: StoreOp): Promise<Answer> {
   const refusal = 'key' in op ? refusalOf(op) : undefined;
   if (refusal !== undefined) throw new HttpError(400, 'refused', refusal);
-  const result = await new Promise<Result<KvResponse>>((resolve) => server.submit(op, resolve));
+  const result = await submit(server, op);
   if (result.type === 'done') return answerTo(op, result.response);
   if (result.type === 'timeout') throw new HttpError(503, 'cluster-down', result.message);
   throw new HttpError(504, 'unknown-outcome', result.message);

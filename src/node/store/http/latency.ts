@@ -1,5 +1,5 @@
 import { BOUNDS, Histogram, type Latencies } from '../../server/histogram.ts';
-import type { Server } from '../../server/server.ts';
+import { type StoreServer } from '../kv/key-store.ts';
 
 /** Measures the latency of a server's operations. */
 
@@ -16,7 +16,7 @@ export function quantile(counts: readonly number[], share: number): number | und
 }
 
 /** Wraps a server so that `submit` is measured. */
-export function measured<O, R>(server: Server<O, R>): { readonly server: Server<O, R>; latencies(): Latencies } {
+export function measured(server: StoreServer): { readonly server: StoreServer; latencies(): Latencies } {
   const histogram = new Histogram();
   return {
     server: {
@@ -27,12 +27,9 @@ export function measured<O, R>(server: Server<O, R>): { readonly server: Server<
           done(result);
         });
       },
-      request: (group, request, done) => server.request(group, request, done),
       groupOf: (key) => server.groupOf(key),
       change: (group, change, done) => server.change(group, change, done),
       status: () => server.status(),
-      receive: (from, envelopes) => server.receive(from, envelopes),
-      stop: (done) => server.stop(done),
     },
     latencies: () => histogram.read(),
   };

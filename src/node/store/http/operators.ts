@@ -3,12 +3,13 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { propertiesOf } from '../../../core/assert.ts';
 import type { NewVoters } from '../../../replica/contract/runnable.ts';
 import type { Cutting } from '../../server/create-server.ts';
-import type { Result, Server, Change as Wanted } from '../../server/server.ts';
+import type { Result, Change as Wanted } from '../../server/server.ts';
 import { backupOf, keyText, type Row, rowIn } from '../backup/backup.ts';
 import { rowsOf } from '../backup/rows.ts';
 import { NEVER, type Store } from '../kv/data/store.ts';
 import { type Expected, type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
 import { type Answer, HttpError } from './requests.ts';
+import { submit, type StoreServer } from '../kv/key-store.ts';
 
 /** The HTTP endpoints for operators: membership, leadership, backup and restore. */
 
@@ -45,7 +46,7 @@ const LONGEST = 60;
 const AGAIN = 5;
 
 /** Requests a change, and retries for up to `wait` seconds. An accepted change is not committed yet, which `/status` shows later. */
-export async function change(server: Server<unknown, unknown>, type: (Wanted | NewVoters)['type'], body: unknown): Promise<Answer> {
+export async function change(server: StoreServer, type: (Wanted | NewVoters)['type'], body: unknown): Promise<Answer> {
   const { group = 0, wait = 0, force = false } = propertiesOf(body);
   if (typeof force !== 'boolean') throw new HttpError(400, 'bad-body', '"force" must be true or false');
   const wanted = { ...wantedIn(type, body), ...(force && { force }) };
@@ -69,7 +70,7 @@ export async function change(server: Server<unknown, unknown>, type: (Wanted | N
 const TIMEOUT = 60_000;
 
 /** Returns a backup of all keys at one moment. @throws HttpError if the cluster is unavailable */
-export async function backup(cut: Cutting<Store>['cut'], server: Server<StoreOp, KvResponse>): Promise<Answer> {
+export async function backup(cut: Cutting<Store>['cut'], server: StoreServer): Promise<Answer> {
   const result = await new Promise<Result<readonly Store[]>>((resolve) => cut(resolve));
   if (result.type !== 'done') throw new HttpError(503, 'cluster-down', result.message);
   const { protocol, groups } = server.status();
@@ -124,15 +125,15 @@ function opsIn(body: unknown): readonly StoreKeyOp[] {
 const refused = ({ key }: StoreKeyOp, why: string): HttpError => new HttpError(400, 'refused', `the key ${keyText(key)}: ${why}`);
 
 /** @throws HttpError */
-async function submit(server: Server<StoreOp, KvResponse>, op: StoreOp): Promise<KvResponse> {
-  const result = await new Promise<Result<KvResponse>>((resolve) => server.submit(op, resolve));
+async function execute(server: StoreServer, op: StoreOp): Promise<KvResponse> {
+  const result = await submit(server, op);
   if (result.type === 'unknown') throw new HttpError(504, 'unknown-outcome', result.message);
   if (result.type !== 'done') throw new HttpError(503, 'cluster-down', result.message);
   return result.response;
 }
 
 /** Writes rows of one group. @throws HttpError */
-async function write(server: Server<StoreOp, KvResponse>, rows: readonly StoreKeyOp[]): Promise<void> {
+async function write(server: StoreServer, rows: readonly StoreKeyOp[]): Promise<void> {
   // An expired structure is not stored, so the store refuses its later parts. The group's time distinguishes that from a real failure.
   const expiring = rows.find((op) => op.type === 'fill' && op.due !== undefined);
   const ops: readonly StoreKeyOp[] = expiring === undefined ? rows : [...rows, { type: 'time', key: expiring.key }];
@@ -141,10 +142,10 @@ async function write(server: Server<StoreOp, KvResponse>, rows: readonly StoreKe
   const expected: Expected[] = [];
   for (const op of new Set([rows[0], rows.at(-1)])) {
     if (op?.type !== 'fill') continue;
-    const mark = await submit(server, { type: 'mark', key: op.key });
+    const mark = await execute(server, { type: 'mark', key: op.key });
     expected.push({ key: op.key, mark: mark.type === 'value' ? mark.value : null });
   }
-  const response = await submit(server, expected.length > 0 ? { type: 'conditional', expected, ops } : { type: 'pipeline', ops });
+  const response = await execute(server, expected.length > 0 ? { type: 'conditional', expected, ops } : { type: 'pipeline', ops });
   if (response.type === 'done') throw new HttpError(503, 'cluster-down', 'a key changed during the request: stop other writers, and retry');
   const responses = 'responses' in response ? response.responses : ops.map(() => response);
   const time = responses[rows.length];
@@ -156,7 +157,7 @@ async function write(server: Server<StoreOp, KvResponse>, rows: readonly StoreKe
 }
 
 /** Writes rows of a backup. After a failure some rows may be written, and it is safe to repeat the request. */
-export async function restore(server: Server<StoreOp, KvResponse>, body: unknown): Promise<Answer> {
+export async function restore(server: StoreServer, body: unknown): Promise<Answer> {
   const byGroup = new Map<number, StoreKeyOp[]>();
   const ops = opsIn(body);
   for (const op of ops) {

@@ -1,7 +1,8 @@
-import type { Cutting } from '../../server/create-server.ts';
 import { Histogram, type Latencies } from '../../server/histogram.ts';
 import type { GroupOverview, Overview } from '../../server/monitor.ts';
 import type { Store } from '../kv/data/store.ts';
+import { type Started } from '../../server/start.ts';
+import { type KvResponse, type StoreOp } from '../kv/operations.ts';
 
 /** A server's overview, with the numbers of keys and the event loop's delay. */
 export interface NodeOverview extends Overview {
@@ -41,13 +42,8 @@ export class EventLoopMeter {
   }
 }
 
-export function nodeOverview(overview: Overview, states: Pick<Cutting<Store>, 'watch'>, meter: EventLoopMeter): NodeOverview {
-  const groups = overview.groups.map((group) => {
-    let keys = 0;
-    states.watch(group.group, (store) => {
-      keys = store.size();
-    })();
-    return { ...group, keys };
-  });
+export function nodeOverview({ monitor, server }: Started<Store, StoreOp, KvResponse>, meter: EventLoopMeter): NodeOverview {
+  const overview = monitor.overview();
+  const groups = overview.groups.map((group) => ({ ...group, keys: server.groups[group.group]?.machine.value().size() ?? 0 }));
   return { ...overview, groups, eventLoop: meter.read() };
 }

@@ -1,4 +1,4 @@
-import type { Application } from '../../server/application.ts';
+import { type Application, loadAll } from '../../server/application.ts';
 import { keyFilter } from '../parsing/pattern.ts';
 import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './basic-operations.ts';
 import { TOO_LONG } from './commands/call.ts';
@@ -26,7 +26,8 @@ import {
   type StoreTransaction,
   type TransactionResponse,
 } from './operations.ts';
-import { loadAll, loader, save, saveToFiles } from './pieces.ts';
+import { loader, save, saveToFiles } from './pieces.ts';
+import { type Result, type Server } from '../../server/server.ts';
 
 type Of<T extends StoreKeyOp['type']> = Extract<StoreKeyOp, { readonly type: T }>;
 
@@ -199,3 +200,10 @@ export const keyStore: Application<Store, StoreOp, KvResponse> = {
   size: (store) => store.weight(),
   formats,
 };
+
+/** The part of a server that the store's clients use. */
+export type StoreServer = Pick<Server<StoreOp, KvResponse>, 'submit' | 'groupOf' | 'change' | 'status'>;
+
+export function submit(server: StoreServer, op: StoreOp): Promise<Result<KvResponse>> {
+  return new Promise((resolve) => server.submit(op, resolve));
+}

@@ -1,5 +1,5 @@
 import { Map as ImmutableMap } from 'immutable';
-import type { Application, Loader } from '../../server/application.ts';
+import { type Application, type Loader, loadAll } from '../../server/application.ts';
 import { type Executed, executeOne, executePipeline, executeTransaction } from './basic-operations.ts';
 import {
   decode,
@@ -13,7 +13,7 @@ import {
   type Transaction,
   type TransactionResponse,
 } from './operations.ts';
-import { loadAll, PIECE } from './pieces.ts';
+import { PIECE } from './pieces.ts';
 
 /** The state of `keyValue`, which is an immutable map. */
 export type KvValue = ImmutableMap<string, string>;

@@ -322,6 +322,7 @@ function decodeCall(type: CallOp['type'], key: string, { words, seed, now }: Rea
 
 function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
   const { type, key, due, when, as, old } = propertiesOf(x);
+  if (typeof key !== 'string') return undefined;
   switch (type) {
     case 'put': {
       const set = decodeKeyOp({ ...propertiesOf(x), type: 'set' });
@@ -331,35 +332,34 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
     case 'expire': {
       const found = due === null ? due : decodeDue(due);
       const conditions = when === undefined ? [] : several(when, decodeCondition);
-      if (typeof key !== 'string' || found === undefined || conditions === undefined || (old !== undefined && old !== true))
-        return undefined;
+      if (found === undefined || conditions === undefined || (old !== undefined && old !== true)) return undefined;
       return { type, key, due: found, ...(when !== undefined && { when: conditions }), ...(old && { old }) };
     }
     case 'write': {
       const { value, at } = propertiesOf(x);
-      if (typeof key !== 'string' || typeof value !== 'string') return undefined;
+      if (typeof value !== 'string') return undefined;
       if (at === undefined) return { type, key, value };
       return typeof at === 'number' && Number.isSafeInteger(at) && at >= 0 && at <= MAX_VALUE ? { type, key, value, at } : undefined;
     }
     case 'due':
-      return typeof key === 'string' && (as === 'at' || as === 'left') ? { type, key, as } : undefined;
+      return as === 'at' || as === 'left' ? { type, key, as } : undefined;
     case 'mark':
     case 'size':
     case 'clear':
     case 'time':
-      return typeof key === 'string' ? { type, key } : undefined;
+      return { type, key };
     case 'scan': {
       const { from, count, match, kind } = propertiesOf(x);
-      if (typeof key !== 'string' || typeof from !== 'number' || typeof count !== 'number') return undefined;
+      if (typeof from !== 'number' || typeof count !== 'number') return undefined;
       if (!isTextOrNothing(match) || !isTextOrNothing(kind)) return undefined;
       return { type, key, from, count, ...(match !== undefined && { match }), ...(kind !== undefined && { kind }) };
     }
     case 'ask':
     case 'call':
-      return typeof key === 'string' ? decodeCall(type, key, propertiesOf(x)) : undefined;
+      return decodeCall(type, key, propertiesOf(x));
     case 'fill': {
       const part = decodePart(propertiesOf(x).part);
-      if (typeof key !== 'string' || part === undefined || (due !== undefined && typeof due !== 'number')) return undefined;
+      if (part === undefined || (due !== undefined && typeof due !== 'number')) return undefined;
       return { type, key, part, ...(due !== undefined && { due }) };
     }
     default:

@@ -145,8 +145,3 @@ class StoreLoader implements Loader<Store> {
 }
 
 export const loader = (): Loader<Store> => new StoreLoader();
-
-/** Implements `Application.load` with a loader. */
-export function loadAll<V>(into: Loader<V>, pieces: readonly unknown[]): V | undefined {
-  return pieces.every((piece) => into.add(piece)) ? into.finish() : undefined;
-}

@@ -1,10 +1,10 @@
-import { isList, keysIn, type Said, SYNTAX, TWO } from '../kv/commands/call.ts';
+import { isList, keysIn, type Said, SYNTAX, TWO, type KeyPlaces } from '../kv/commands/call.ts';
 import { idText } from '../kv/commands/stream-ids.ts';
 import { readRequest, type StreamRequest } from '../kv/commands/stream-request.ts';
 import type { Store } from '../kv/data/store.ts';
 import type { StructureType } from '../kv/data/types.ts';
 import type { StoreKeyOp } from '../kv/operations.ts';
-import { type KeyCommand, one, type Plan, type Read, refuse, told } from './plan.ts';
+import { type KeyCommand, one, type Plan, type Read, refuse, told, writes } from './plan.ts';
 import type { Awaited, Blocking } from './waits.ts';
 
 /** The blocking Redis commands. Each is implemented by retrying its non-blocking counterpart. */
@@ -53,21 +53,22 @@ function move(name: string, timeout: string, from: string, ...args: readonly str
   return waiting(limitOf(timeout), 'list', op, [{ key: from, op }], asIs);
 }
 
+const blocks = (arity: number, keys: KeyPlaces, plan: KeyCommand['plan']): KeyCommand => ({ ...writes(arity, plan), waits: true, keys });
+
 /** Takes one item of the first key that has some: `BLPOP key... timeout`. */
 function takeFirst(name: Pop, side: string): KeyCommand {
   const plan = (args: readonly string[]): Plan =>
     pop(name, args.at(-1) ?? '', [String(args.length - 1), ...args.slice(0, -1), side], first);
-  return { arity: -3, writes: true, waits: true, keys: [1, -2, 1], plan };
+  return blocks(-3, [1, -2, 1], plan);
 }
 
 /** `BLMPOP timeout numkeys key... side`. */
-const takeSeveral = (name: Pop): KeyCommand => ({
-  arity: -5,
-  writes: true,
-  waits: true,
-  keys: { count: 2 },
-  plan: ([timeout = '', ...args]) => pop(name, timeout, args, asIs),
-});
+const takeSeveral = (name: Pop): KeyCommand => blocks(-5, { count: 2 }, ([timeout = '', ...args]) => pop(name, timeout, args, asIs));
+
+/** `BLMOVE`. */
+function moveBetweenSides([from = '', to = '', side = '', toSide = '', timeout = '']: readonly string[]): Plan {
+  return [side, toSide].every((word) => /^(left|right)$/i.test(word)) ? move('lmove', timeout, from, to, side, toSide) : refuse(SYNTAX);
+}
 
 /** Returns a stream's last ID. */
 function lastOf(store: Store, key: string): string {
@@ -125,25 +126,6 @@ export const blockingCommands: readonly (readonly [name: string, command: KeyCom
   ['bzpopmax', takeFirst('zmpop', 'max')],
   ['blmpop', takeSeveral('lmpop')],
   ['bzmpop', takeSeveral('zmpop')],
-  [
-    'brpoplpush',
-    {
-      arity: 4,
-      writes: true,
-      waits: true,
-      keys: TWO,
-      plan: ([from = '', to = '', timeout = '']) => move('rpoplpush', timeout, from, to),
-    },
-  ],
-  [
-    'blmove',
-    {
-      arity: 6,
-      writes: true,
-      waits: true,
-      keys: TWO,
-      plan: ([from = '', to = '', side = '', toSide = '', timeout = '']) =>
-        [side, toSide].every((word) => /^(left|right)$/i.test(word)) ? move('lmove', timeout, from, to, side, toSide) : refuse(SYNTAX),
-    },
-  ],
+  ['brpoplpush', blocks(4, TWO, ([from = '', to = '', timeout = '']) => move('rpoplpush', timeout, from, to))],
+  ['blmove', blocks(6, TWO, moveBetweenSides)],
 ];

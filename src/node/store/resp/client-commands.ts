@@ -51,16 +51,16 @@ const hello: Run = (args, client, { access }) => {
     if (named.refusal !== undefined) return named;
   }
   if (version !== undefined) client.version = version === '3' ? 3 : 2;
-  const fields = [
-    ['server', reply.bulk(SERVER)],
-    ['version', reply.bulk(REDIS_VERSION)],
-    ['proto', reply.integer(client.version)],
-    ['id', reply.integer(client.id)],
-    ['mode', reply.bulk('standalone')],
-    ['role', reply.bulk('master')],
-    ['modules', reply.array([])],
-  ] as const;
-  return say(reply.map(fields, client.version));
+  const fields = {
+    server: SERVER,
+    version: REDIS_VERSION,
+    proto: client.version,
+    id: client.id,
+    mode: 'standalone',
+    role: 'master',
+    modules: [],
+  };
+  return say(reply.said({ map: Object.entries(fields).flat() }, client.version));
 };
 
 const WHO =
@@ -75,18 +75,15 @@ function rename(name: string, client: Client): Plan {
 /** A client's line in `CLIENT LIST`. */
 const lineOf = ({ id, address, name, version }: Client): string => `id=${id} addr=${address} name=${name} resp=${version}\n`;
 
-const about = parted(
-  'client',
-  new Map<string, ServerCommand>([
-    ['id', [0, 0, (_, client) => say(reply.integer(client.id))]],
-    ['getname', [0, 0, (_, client) => say(client.name === '' ? reply.nothing(client.version) : reply.bulk(client.name))]],
-    ['setname', [1, 1, ([name = ''], client) => rename(name, client)]],
-    // The name and version of the client's library are accepted but not stored.
-    ['setinfo', [2, 2, () => say(reply.OK)]],
-    ['info', [0, 0, (_, client) => say(reply.text(lineOf(client), client.version))]],
-    ['list', [0, 0, (_, { version }, { clients }) => say(reply.text([...clients].map(lineOf).join(''), version))]],
-  ]),
-);
+const about = parted('client', [
+  ['id', [0, 0, (_, client) => say(reply.integer(client.id))]],
+  ['getname', [0, 0, (_, client) => say(client.name === '' ? reply.nothing(client.version) : reply.bulk(client.name))]],
+  ['setname', [1, 1, ([name = ''], client) => rename(name, client)]],
+  // The name and version of the client's library are accepted but not stored.
+  ['setinfo', [2, 2, () => say(reply.OK)]],
+  ['info', [0, 0, (_, client) => say(reply.text(lineOf(client), client.version))]],
+  ['list', [0, 0, (_, { version }, { clients }) => say(reply.text([...clients].map(lineOf).join(''), version))]],
+]);
 
 /** All commands of a node, by name. */
 const allCommands = (): ReadonlyMap<string, Shape> =>
@@ -100,44 +97,29 @@ const allCommands = (): ReadonlyMap<string, Shape> =>
 const describeSome: Run = (names, { version }) => {
   const all = allCommands();
   const wanted = names.length === 0 ? [...all.keys()] : names.map((name) => name.toLowerCase());
-  return say(
-    reply.said(
-      wanted.map((name) => description(name, all)),
-      version,
-    ),
-  );
+  const descriptions = wanted.map((name) => description(name, all));
+  return say(reply.said(descriptions, version));
 };
 
-const [, , command, commandParts] = parted(
-  'command',
-  new Map<string, ServerCommand>([
-    ['count', [0, 0, () => say(reply.integer(allCommands().size))]],
-    // redis-cli uses its built-in descriptions if this reply is empty.
-    ['docs', [0, Number.POSITIVE_INFINITY, (_, client) => say(reply.map([], client.version))]],
-    ['info', [0, Number.POSITIVE_INFINITY, describeSome]],
-  ]),
-);
+const [, , command, commandParts] = parted('command', [
+  ['count', [0, 0, () => say(reply.integer(allCommands().size))]],
+  // redis-cli uses its built-in descriptions if this reply is empty.
+  ['docs', [0, Number.POSITIVE_INFINITY, (_, client) => say(reply.said({ map: [] }, client.version))]],
+  ['info', [0, Number.POSITIVE_INFINITY, describeSome]],
+]);
 
 /** Returns the few settings that programs such as redis-benchmark ask for at startup. */
 const getConfig: Run = (names, client, host) => {
   const known = { save: '', appendonly: 'yes', maxclients: String(host.maxClients), databases: '1' };
   const wanted = names.map((name) => name.toLowerCase());
   const found = Object.entries(known).filter(([name]) => wanted.includes(name) || wanted.includes('*'));
-  return say(
-    reply.map(
-      found.map(([name, value]) => [name, reply.bulk(value)]),
-      client.version,
-    ),
-  );
+  return say(reply.said({ map: found.flat() }, client.version));
 };
 
-const config = parted(
-  'config',
-  new Map<string, ServerCommand>([
-    ['get', [1, Number.POSITIVE_INFINITY, getConfig]],
-    ['set', [2, Number.POSITIVE_INFINITY, () => refuse('only CONFIG GET is there: a node is configured where it is started')]],
-  ]),
-);
+const config = parted('config', [
+  ['get', [1, Number.POSITIVE_INFINITY, getConfig]],
+  ['set', [2, Number.POSITIVE_INFINITY, () => refuse('only CONFIG GET is there: a node is configured where it is started')]],
+]);
 
 function ping([text, ...more]: readonly string[]): Plan {
   // In a transaction, Redis reports this error only at execution.
@@ -169,38 +151,27 @@ export const plainCommands: ReadonlyMap<string, readonly [least: number, most: n
   ['time', [0, 0, time]],
 ]);
 
+const describe: Run = (args, client, host) => (args.length === 0 ? describeSome : command)(args, client, host);
+
+const info: Run = (sections, client, host) => say(reply.text(host.info(sections.map((s) => s.toLowerCase())), client.version));
+
+const quit: Run = (_, client) => {
+  client.isLeaving = true;
+  return say(reply.OK);
+};
+
 export const clientCommands: ReadonlyMap<string, ServerCommand> = new Map([
   ...scanCommands,
   ...scriptCommands,
   ...plainCommands,
   ['hello', [0, Number.POSITIVE_INFINITY, hello]],
   ['auth', [1, Number.POSITIVE_INFINITY, (words, client, { access }) => auth(words, client, access)]],
-  ['acl', parted('acl', new Map([['whoami', [0, 0, (_, client) => say(reply.bulk(client.user?.name ?? 'default'))]]]))],
+  ['acl', parted('acl', [['whoami', [0, 0, (_, client) => say(reply.bulk(client.user?.name ?? 'default'))]]])],
   ['client', about],
-  [
-    'command',
-    [0, Number.POSITIVE_INFINITY, (args, client, host) => (args.length === 0 ? describeSome : command)(args, client, host), commandParts],
-  ],
+  ['command', [0, Number.POSITIVE_INFINITY, describe, commandParts]],
   ['config', config],
-  [
-    'info',
-    [
-      0,
-      Number.POSITIVE_INFINITY,
-      (sections, client, host) => say(reply.text(host.info(sections.map((s) => s.toLowerCase())), client.version)),
-    ],
-  ],
-  [
-    'quit',
-    [
-      0,
-      Number.POSITIVE_INFINITY,
-      (_, client) => {
-        client.isLeaving = true;
-        return say(reply.OK);
-      },
-    ],
-  ],
+  ['info', [0, Number.POSITIVE_INFINITY, info]],
+  ['quit', [0, Number.POSITIVE_INFINITY, quit]],
 ] satisfies readonly (readonly [string, ServerCommand])[]);
 
 /** Builds the plan for a request. */

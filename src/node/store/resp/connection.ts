@@ -58,11 +58,6 @@ class Command {
     this.answer ??=
       this.missing === this.plan.ops.length ? REFUSED : reply.error('UNKNOWN', 'it was executed in part: this server is stopping');
   }
-
-  /** Answers a transaction that was aborted because a watched key changed. */
-  lapse(): void {
-    this.answer ??= reply.noArray(this.version);
-  }
 }
 
 /** The operations of a command that go to one group. */
@@ -160,7 +155,8 @@ function distribute(round: readonly Part[], result: Result<KvResponse>): number 
   const all = response.type === 'pipeline' ? response.responses : [response];
   for (const [n, one] of all.entries()) {
     const part = round[n];
-    if (part?.watched !== undefined && one.type === 'done') part.command.lapse();
+    // `done` means that a watched key has changed, which aborts the transaction.
+    if (part?.watched !== undefined && one.type === 'done') part.command.settle(reply.noArray(part.command.version));
     else part?.command.respond(part.places, one);
   }
   return all.length;
@@ -212,7 +208,7 @@ export class Connection {
 
   constructor(socket: Socket, client: Client, shared: Shared) {
     [this.socket, this.client, this.shared] = [socket, client, shared];
-    this.transaction = new Transaction(client, shared, (key) => shared.server.groupOf(key));
+    this.transaction = new Transaction(client, shared);
     socket.setEncoding('latin1');
     socket.on('data', (chunk: string) => this.receive(chunk));
     socket.on('drain', () => this.advance());

@@ -10,7 +10,6 @@ import {
   MAX_KEY,
   MAX_SCAN,
   MAX_VALUE,
-  type RangeOp,
   type ScanOp,
   type StoreKeyOp,
 } from '../kv/operations.ts';
@@ -205,9 +204,9 @@ function expire(command: string, unit: Unit): KeyCommand {
       if (condition === undefined) return refuse(`Unsupported option ${word}`);
       when.push(condition);
     }
-    const [isNever, ...others] = [when.includes('never'), ...(['some', 'later', 'earlier'] as const).map((c) => when.includes(c))];
-    if (isNever && others.includes(true)) return refuse('NX and XX, GT or LT options at the same time are not compatible');
-    if (others[1] && others[2]) return refuse('GT and LT options at the same time are not compatible');
+    if (when.includes('never') && when.some((condition) => condition !== 'never'))
+      return refuse('NX and XX, GT or LT options at the same time are not compatible');
+    if (when.includes('later') && when.includes('earlier')) return refuse('GT and LT options at the same time are not compatible');
     const due = dueOf(time, unit, command);
     return typeof due === 'string' ? refuse(due) : one({ type: 'expire', key, due, ...(when.length > 0 && { when }) });
   });
@@ -273,23 +272,18 @@ export const keyCommands: ReadonlyMap<string, KeyCommand> = new Map<string, KeyC
 /** A SCAN cursor is the group's number times this, plus the 32-bit cursor within the group. */
 const PLACES = 2 ** 32;
 
-const everywhere = (keys: readonly string[], op: (key: string) => RangeOp, answer: Plan['answer']): Plan => planned(keys.map(op), answer);
+/** Plans an operation on every group. */
+function everywhere(type: 'size' | 'clear', host: Host, answer: (responses: readonly KeyResponse[]) => string): Plan {
+  const ops = host.firstKeys().map((key) => ({ type, key }));
+  return planned(ops, (responses) => unlessFailed(responses, () => answer(responses)));
+}
 
 const sizeOfAll: Run = (_, __, host) =>
-  everywhere(
-    host.firstKeys(),
-    (key) => ({ type: 'size', key }),
-    (responses) =>
-      unlessFailed(responses, () => reply.integer(responses.reduce((sum, r) => sum + (r.type === 'integer' ? r.value : 0), 0))),
-  );
+  everywhere('size', host, (responses) => reply.integer(responses.reduce((sum, r) => sum + (r.type === 'integer' ? r.value : 0), 0)));
 
 const clearAll: Run = ([how = 'SYNC', ...more], _, host) => {
   if (more.length > 0 || !/^a?sync$/i.test(how)) return refuse(SYNTAX);
-  return everywhere(
-    host.firstKeys(),
-    (key) => ({ type: 'clear', key }),
-    (responses) => unlessFailed(responses, () => reply.OK),
-  );
+  return everywhere('clear', host, () => reply.OK);
 };
 
 function listingOf(response: KeyResponse): Listing {

@@ -1,10 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Result } from '../../server/server.ts';
 import type { Store } from '../kv/data/store.ts';
-import { type KvResponse, MAX_SCAN, type ScanOp, type StoreKeyOp } from '../kv/operations.ts';
+import { MAX_SCAN, type ScanOp, type StoreKeyOp } from '../kv/operations.ts';
 import { keyFilter } from '../parsing/pattern.ts';
 import * as reply from './replies.ts';
 import type { Serving } from './waits.ts';
+import { submit } from '../kv/key-store.ts';
 
 /** The number of keys that are examined in one turn of the event loop. It takes a few milliseconds. */
 export const SCAN_STEP = 4096;
@@ -19,7 +20,7 @@ export interface Listing {
 /** Returns a group's store with all acknowledged writes, at the leader's time, or an error reply (spec/store/Keys.tla). */
 async function latestStore(server: Serving, key: string, writes: readonly StoreKeyOp[] = []): Promise<Store | string> {
   const ops = [...writes, { type: 'time', key } as const];
-  const read = await new Promise<Result<KvResponse>>((done) => server.submit({ type: 'pipeline', ops }, done));
+  const read = await submit(server, { type: 'pipeline', ops });
   if (read.type !== 'done') return reply.failureOf(read);
   const time = read.response.type === 'pipeline' ? read.response.responses.at(-1) : read.response;
   if (time?.type !== 'integer') return reply.refused(time?.type === 'error' ? time.message : 'the time is unknown');

@@ -136,7 +136,8 @@ export function unlessPart(command: string, parts: ReadonlyMap<string, number>, 
 }
 
 /** Builds a command that dispatches to subcommands. */
-export function parted(command: string, parts: ReadonlyMap<string, ServerCommand>): ServerCommand {
+export function parted(command: string, subcommands: readonly (readonly [name: string, command: ServerCommand])[]): ServerCommand {
+  const parts = new Map(subcommands);
   const choose: Run = ([word = '', ...args], client, host) => {
     const name = word.toLowerCase();
     if (name === 'help') return helpOf(parts);
@@ -155,7 +156,7 @@ export type Read = (response: KeyResponse, version: reply.Version) => string;
 export const plain: Read = (response, version) => {
   switch (response.type) {
     case 'value':
-      return reply.bulkOrNothing(response.value, version);
+      return reply.said(response.value, version);
     case 'done':
       return reply.integer(response.changed ? 1 : 0);
     case 'integer':

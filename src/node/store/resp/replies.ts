@@ -70,19 +70,9 @@ export function noArray(version: Version): string {
   return version === 3 ? '_\r\n' : '*-1\r\n';
 }
 
-export function bulkOrNothing(text: string | null, version: Version): string {
-  return text === null ? nothing(version) : bulk(text);
-}
-
 /** @param elements encoded replies */
 export function array(elements: readonly string[]): string {
   return `*${elements.length}\r\n${elements.join('')}`;
-}
-
-/** Encodes a map, which in RESP2 is an array of alternating names and values. The values must already be encoded. */
-export function map(fields: readonly (readonly [name: string, value: string])[], version: Version): string {
-  const size = version === 3 ? `%${fields.length}` : `*${fields.length * 2}`;
-  return `${size}\r\n${fields.map(([name, value]) => bulk(name) + value).join('')}`;
 }
 
 /** Encodes a failure. A client may retry after CLUSTERDOWN, but not after UNKNOWN. */

@@ -37,8 +37,8 @@ function evaluate(isByHash: boolean, mustRead: boolean): Run {
     if (keys === undefined) return refuse(NO_INTEGER);
     if (keys > words.length) return refuse("Number of keys can't be greater than number of args");
     if (keys < 0) return refuse("Number of keys can't be negative");
-    const hash = isByHash ? said.toLowerCase() : host.scripts.keep(said);
-    const text = host.scripts.find(hash);
+    const hash = isByHash ? said.toLowerCase() : host.scripts.cache.keep(said);
+    const text = host.scripts.cache.find(hash);
     if (text === undefined) return refuse(NO_SCRIPT, 'NOSCRIPT');
     const flags = flagsOf(text);
     if (typeof flags === 'string') return refuse(flags);
@@ -52,7 +52,7 @@ function evaluate(isByHash: boolean, mustRead: boolean): Run {
 
 function scriptOf({ step, keys, read }: Script, hash: string, client: Client, host: Host): Plan {
   const judge = (said: string): string => {
-    if (said.startsWith(UNREADABLE)) host.scripts.forget(hash);
+    if (said.startsWith(UNREADABLE)) host.scripts.cache.forget(hash);
     return read(said);
   };
   const alone = { ops: [], script: { step, keys, read: judge }, answer: () => '' };
@@ -63,39 +63,26 @@ function scriptOf({ step, keys, read }: Script, hash: string, client: Client, ho
 const load: Run = ([text = ''], client, host) => {
   const flags = flagsOf(text);
   if (typeof flags === 'string') return refuse(flags);
-  const hash = host.scripts.keep(text);
+  const hash = host.scripts.cache.keep(text);
   const step = { words: [bodyOf(text)], isReadOnly: true };
   return scriptOf({ step, keys: [], read: (said) => (said === '' ? reply.bulk(hash) : said) }, hash, client, host);
 };
 
-const script = parted(
-  'script',
-  new Map<string, ServerCommand>([
-    ['load', [1, 1, load]],
-    [
-      'exists',
-      [
-        1,
-        Number.POSITIVE_INFINITY,
-        (hashes, _, { scripts }) =>
-          say(reply.array(hashes.map((hash) => reply.integer(scripts.find(hash.toLowerCase()) === undefined ? 0 : 1)))),
-      ],
-    ],
-    [
-      'flush',
-      [
-        0,
-        Number.POSITIVE_INFINITY,
-        ([how = 'SYNC', ...more], _, { scripts }) => {
-          if (more.length > 0 || !/^a?sync$/i.test(how)) return refuse('SCRIPT FLUSH only support SYNC|ASYNC option');
-          scripts.forgetAll();
-          return say(reply.OK);
-        },
-      ],
-    ],
-    ['kill', [0, 0, (_, __, { scripts }) => (scripts.kill() ? say(reply.OK) : refuse('No scripts in execution right now.', 'NOTBUSY'))]],
-  ]),
-);
+const exists: Run = (hashes, _, { scripts }) =>
+  say(reply.array(hashes.map((hash) => reply.integer(scripts.cache.find(hash.toLowerCase()) === undefined ? 0 : 1))));
+
+const flush: Run = ([how = 'SYNC', ...more], _, { scripts }) => {
+  if (more.length > 0 || !/^a?sync$/i.test(how)) return refuse('SCRIPT FLUSH only support SYNC|ASYNC option');
+  scripts.cache.forgetAll();
+  return say(reply.OK);
+};
+
+const script = parted('script', [
+  ['load', [1, 1, load]],
+  ['exists', [1, Number.POSITIVE_INFINITY, exists]],
+  ['flush', [0, Number.POSITIVE_INFINITY, flush]],
+  ['kill', [0, 0, (_, __, { scripts }) => (scripts.kill() ? say(reply.OK) : refuse('No scripts in execution right now.', 'NOTBUSY'))]],
+]);
 
 export const scriptCommands: readonly (readonly [name: string, command: ServerCommand])[] = [
   ['eval', [2, Number.POSITIVE_INFINITY, evaluate(false, false)]],

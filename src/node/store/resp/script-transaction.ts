@@ -1,5 +1,6 @@
 import type { Rights } from '../access/users.ts';
 import type { Expected, KeyResponse, StoreKeyOp } from '../kv/operations.ts';
+import { createHash } from 'node:crypto';
 
 /** The interface between the commands and the script runner. */
 
@@ -29,13 +30,50 @@ export type Result =
 
 /** One server's script cache and script runner. */
 export interface Scripts {
-  /** Caches a script, and returns its hash. */
-  keep(script: string): string;
-  find(hash: string): string | undefined;
-  forget(hash: string): void;
-  forgetAll(): void;
+  readonly cache: ScriptCache;
   /** Kills the running script. Returns false if there is none. */
   kill(): boolean;
   /** @param keys the keys that the transaction declares */
   run(transaction: ScriptTransaction, keys: readonly string[]): Promise<Result>;
+}
+
+/** The maximum total size of the cached scripts, in bytes. */
+const MAX_KEPT = 16_777_216;
+
+/** A server's scripts, for `EVALSHA`. */
+export class ScriptCache {
+  /** The scripts by hash, least recently used first. */
+  private readonly kept: Map<string, string> = new Map();
+  private size = 0;
+
+  /** Caches a script, and returns its hash. */
+  keep(script: string): string {
+    const hash = createHash('sha1').update(script, 'latin1').digest('hex');
+    this.forget(hash);
+    this.kept.set(hash, script);
+    this.size += script.length;
+    for (const old of this.kept.keys()) {
+      if (this.size <= MAX_KEPT) break;
+      this.forget(old);
+    }
+    return hash;
+  }
+
+  find(hash: string): string | undefined {
+    const script = this.kept.get(hash);
+    if (script === undefined) return undefined;
+    this.kept.delete(hash);
+    this.kept.set(hash, script);
+    return script;
+  }
+
+  forget(hash: string): void {
+    this.size -= this.kept.get(hash)?.length ?? 0;
+    this.kept.delete(hash);
+  }
+
+  forgetAll(): void {
+    this.kept.clear();
+    this.size = 0;
+  }
 }

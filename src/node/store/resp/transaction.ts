@@ -60,10 +60,9 @@ export class Transaction {
   private watched: Map<string, string | null | undefined> = new Map();
   private readonly client: Client;
   private readonly host: Host;
-  private readonly groupOf: (key: string) => number;
 
-  constructor(client: Client, host: Host, groupOf: (key: string) => number) {
-    [this.client, this.host, this.groupOf] = [client, host, groupOf];
+  constructor(client: Client, host: Host) {
+    [this.client, this.host] = [client, host];
   }
 
   /** Returns the plan for a command that controls a transaction, or `undefined` for any other command. */
@@ -137,7 +136,7 @@ export class Transaction {
     const [first] = watched.keys();
     // A transaction without operations still needs one to check its watched keys.
     if (ops.length === 0 && first !== undefined) ops.push({ type: 'mark', key: first });
-    const groups = new Set([...ops.flatMap(keysOf), ...watched.keys()].map(this.groupOf));
+    const groups = new Set([...ops.flatMap(keysOf), ...watched.keys()].map((key) => this.host.server.groupOf(key)));
     if (groups.size > 1) return refuse('the keys are not all in one group', 'CROSSSLOT');
     return {
       ops,

@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cutting } from '../../server/create-server.ts';
-import type { Result, Server } from '../../server/server.ts';
+import type { Result } from '../../server/server.ts';
 import { decodeSaid } from '../kv/commands/call.ts';
 import { NEVER, type Store, type Value } from '../kv/data/store.ts';
 import type { StructureType } from '../kv/data/types.ts';
-import { isWrongType, type KvResponse, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
+import { isWrongType, type KvResponse, type StoreKeyOp } from '../kv/operations.ts';
+import { submit, type StoreServer } from '../kv/key-store.ts';
 
 /** A server with access to the states of its groups. */
-export type Serving = Server<StoreOp, KvResponse> & Pick<Cutting<Store>, 'look' | 'watch'>;
+export type Serving = StoreServer & Pick<Cutting<Store>, 'look' | 'watch'>;
 
 /** A key that a client waits for, and the command for that key alone. */
 export interface Awaited {
@@ -141,7 +142,7 @@ export class Waits {
     const [first, awaited] = (state && blocking.from?.(state.response)) ?? [op, blocking.awaited];
     const one = queue.add(awaited, blocking);
     try {
-      let result = await this.ask(first);
+      let result = await submit(this.server, first);
       while (result.type === 'done' && isNothing(result.response) && !gone.aborted && performance.now() < end) {
         const ready = await turn(queue, one, Math.min(end - performance.now(), LONGEST), gone);
         if (ready !== undefined && !gone.aborted) result = await this.retry(ready, blocking);
@@ -154,7 +155,7 @@ export class Waits {
 
   /** Retries for a key that has changed. The same log entry also reads the key's type, because the key may have changed again. */
   private async retry({ key, op }: Awaited, { type, hasGroup }: Blocking): Promise<Result<KvResponse>> {
-    const result = await this.ask({ type: 'pipeline', ops: [op, { type: 'ask', key, words: ['type', key] }] });
+    const result = await submit(this.server, { type: 'pipeline', ops: [op, { type: 'ask', key, words: ['type', key] }] });
     if (result.type !== 'done' || result.response.type !== 'pipeline') return result;
     const [response = NOTHING, found] = result.response.responses;
     const isOfType = found?.type === 'value' && isDeepStrictEqual(decodeSaid(found.value ?? ''), { ok: type });
@@ -163,10 +164,6 @@ export class Waits {
     // With a key of the right type, the error is about the destination of a move.
     if (isOfType || !(isLost || isWrongType(response))) return { type: 'done', response };
     return { type: 'done', response: hasGroup ? STREAM_GONE : NOTHING };
-  }
-
-  private ask(op: StoreOp): Promise<Result<KvResponse>> {
-    return new Promise((done) => this.server.submit(op, done));
   }
 }
 

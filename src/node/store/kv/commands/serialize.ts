@@ -4,7 +4,6 @@ import type { Entry } from '../data/page.ts';
 import { concat, itemAt, itemsOf, lengthOf, type Sequence, sequenceOf, slice } from '../data/sequence.ts';
 import {
   type Group,
-  isOf,
   type Of,
   type Pending,
   type Scored,
@@ -152,7 +151,9 @@ function sizeOf(x: unknown): number {
   return isText(x) ? x.length : 8;
 }
 
-function* partsIn<T extends Structure>(value: T, { items, head }: Form<T>, length: number): Generator<Part> {
+/** Splits a structure into parts of about `length` characters. */
+export function* partsOf(value: Structure, length: number): Generator<Part> {
+  const { items, head }: Form<Structure> = FORMS[value.type];
   let [part, from, size]: [unknown[], number, number] = [[], 0, 0];
   const about = head === undefined ? {} : { head: head(value) };
   for (const item of items(value)) {
@@ -166,22 +167,6 @@ function* partsIn<T extends Structure>(value: T, { items, head }: Form<T>, lengt
   yield { type: value.type, from, items: part, ...about };
 }
 
-/** Splits a structure into parts of about `length` characters. */
-export function partsOf(value: Structure, length: number): Generator<Part> {
-  switch (value.type) {
-    case 'list':
-      return partsIn(value, FORMS.list, length);
-    case 'hash':
-      return partsIn(value, FORMS.hash, length);
-    case 'set':
-      return partsIn(value, FORMS.set, length);
-    case 'zset':
-      return partsIn(value, FORMS.zset, length);
-    case 'stream':
-      return partsIn(value, FORMS.stream, length);
-  }
-}
-
 const isType = (x: unknown): x is StructureType => isText(x) && Object.hasOwn(FORMS, x);
 
 /** Validates untrusted data as a part. Its items are validated when they are added. */
@@ -191,15 +176,11 @@ export function decodePart(x: unknown): Part | undefined {
   return { type, from, items, ...(head !== undefined && { head }) };
 }
 
-function added<T extends StructureType>(type: T, before: Structure | undefined, part: Part): Structure | undefined {
-  const form: Form<Of<T>> = FORMS[type];
-  const own = part.from > 0 && before !== undefined && isOf(before, type) ? before : undefined;
-  return part.from > 0 && own === undefined ? undefined : form.add(own, part);
-}
-
 /** Adds a part to a structure. Returns `undefined` if its items are invalid, or the earlier parts are missing. */
 export function withPart(before: Structure | undefined, part: Part): Structure | undefined {
-  return added(part.type, before, part);
+  const form: Form<Structure> = FORMS[part.type];
+  if (part.from === 0) return form.add(undefined, part);
+  return before?.type === part.type ? form.add(before, part) : undefined;
 }
 
 /** A consumer with more pending entries than this is split into several items, so that no item is long. */

@@ -51,13 +51,8 @@ function nameBound(word: string): Bound {
 function between(min: Bound, max: Bound): Range {
   return (order) => {
     const from = countWhile(order, (one) => min.isBelow(one));
-    return [
-      from,
-      Math.max(
-        from,
-        countWhile(order, (one) => !max.isAbove(one)),
-      ),
-    ];
+    const to = countWhile(order, (one) => !max.isAbove(one));
+    return [from, Math.max(from, to)];
   };
 }
 

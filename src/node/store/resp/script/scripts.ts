@@ -1,17 +1,17 @@
-import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import type { Result as Submitted } from '../../../server/server.ts';
 import { messageOf } from '../../../server/world/errors.ts';
 import { Store } from '../../kv/data/store.ts';
-import { type KeyResponse, type KvResponse, lengthOf, type StoreKeyOp, type StoreOp } from '../../kv/operations.ts';
+import { type KeyResponse, lengthOf, type StoreKeyOp } from '../../kv/operations.ts';
 import * as reply from '../replies.ts';
-import type { Result, ScriptStep, Scripts, ScriptTransaction } from '../script-transaction.ts';
+import { type Result, type ScriptStep, type Scripts, type ScriptTransaction, ScriptCache } from '../script-transaction.ts';
 import type { Serving } from '../waits.ts';
 import { boundsOf, DryRun, Elsewhere } from './dry-run.ts';
 import { Interpreter, TooSlow } from './interpreter.ts';
 import { ScriptThread } from './script-thread.ts';
+import { submit } from '../../kv/key-store.ts';
 
-/** A server's script cache and script runner. */
+/** A server's script runner. */
 
 /** The maximum number of attempts when other clients keep changing a transaction's keys. */
 const MAX_RUNS = 1000;
@@ -84,7 +84,8 @@ function sizeOf(transaction: ScriptTransaction): number {
  *
  * Queued scripts run as one batch, with one read and one write, so the clients of one server do not conflict with each other.
  */
-class Runner {
+export class ServerScripts implements Scripts {
+  readonly cache: ScriptCache = new ScriptCache();
   private readonly server: Serving;
   private readonly quick: QuickScripts = new QuickScripts();
   private readonly thread: ScriptThread;
@@ -92,12 +93,22 @@ class Runner {
   private readonly waiting: Map<number, Waiting[]> = new Map();
   private readonly busy: Set<number> = new Set();
 
-  constructor(server: Serving, thread: ScriptThread) {
-    [this.server, this.thread] = [server, thread];
+  /** @param limit milliseconds that a script may run */
+  constructor(server: Serving, limit: number) {
+    this.server = server;
+    this.thread = new ScriptThread(limit);
   }
 
   run(transaction: ScriptTransaction, keys: readonly string[]): Promise<Result> {
     return new Promise((done) => this.add({ transaction, size: sizeOf(transaction), keys, runs: 0, done }));
+  }
+
+  kill(why = 'Script killed by user with SCRIPT KILL...'): boolean {
+    return this.thread.kill(why);
+  }
+
+  close(): Promise<void> {
+    return this.thread.close();
   }
 
   private add(one: Waiting): void {
@@ -139,7 +150,7 @@ class Runner {
       const written = changes.reduce((sum, op) => sum + lengthOf(op), 0);
       if (written > MAX_WRITTEN) return this.apart(group, batch, `a script writes at most ${MAX_WRITTEN} bytes`);
       const ops: readonly StoreKeyOp[] = changes.length > 0 ? changes : [{ type: 'time', key: this.keyIn(group) }];
-      const write = await this.ask({ type: 'conditional', expected, ops });
+      const write = await submit(this.server, { type: 'conditional', expected, ops });
       if (write.type !== 'done') return this.goOn(batch, () => ({ failure: reply.failureOf(write) }));
       if (write.response.type === 'done') return this.goOn(batch, () => undefined);
       if (write.response.type === 'error') return this.apart(group, batch, write.response.message);
@@ -160,7 +171,7 @@ class Runner {
   private async latest(group: number): Promise<Noticing | Failed> {
     const [state, time] = await Promise.all([
       new Promise<Submitted<Store>>((done) => this.server.look(group, done)),
-      this.ask({ type: 'time', key: this.keyIn(group) }),
+      submit(this.server, { type: 'time', key: this.keyIn(group) }),
     ]);
     if (state.type !== 'done') return state;
     if (time.type !== 'done') return time;
@@ -227,68 +238,5 @@ class Runner {
   /** A key of a group. */
   private keyIn(group: number): string {
     return this.server.status().groups[group]?.from ?? '';
-  }
-
-  private ask(op: StoreOp): Promise<Submitted<KvResponse>> {
-    return new Promise((done) => this.server.submit(op, done));
-  }
-}
-
-/** The maximum total size of the cached scripts, in bytes. */
-const MAX_KEPT = 16_777_216;
-
-export class ServerScripts implements Scripts {
-  private readonly runner: Runner;
-  private readonly thread: ScriptThread;
-  /** The scripts by hash, least recently used first. */
-  private readonly kept: Map<string, string> = new Map();
-  private size = 0;
-
-  /** @param limit milliseconds that a script may run */
-  constructor(server: Serving, limit: number) {
-    this.thread = new ScriptThread(limit);
-    this.runner = new Runner(server, this.thread);
-  }
-
-  keep(script: string): string {
-    const hash = createHash('sha1').update(script, 'latin1').digest('hex');
-    this.forget(hash);
-    this.kept.set(hash, script);
-    this.size += script.length;
-    for (const old of this.kept.keys()) {
-      if (this.size <= MAX_KEPT) break;
-      this.forget(old);
-    }
-    return hash;
-  }
-
-  find(hash: string): string | undefined {
-    const script = this.kept.get(hash);
-    if (script === undefined) return undefined;
-    this.kept.delete(hash);
-    this.kept.set(hash, script);
-    return script;
-  }
-
-  forget(hash: string): void {
-    this.size -= this.kept.get(hash)?.length ?? 0;
-    this.kept.delete(hash);
-  }
-
-  forgetAll(): void {
-    this.kept.clear();
-    this.size = 0;
-  }
-
-  run(transaction: ScriptTransaction, keys: readonly string[]): Promise<Result> {
-    return this.runner.run(transaction, keys);
-  }
-
-  kill(why = 'Script killed by user with SCRIPT KILL...'): boolean {
-    return this.thread.kill(why);
-  }
-
-  close(): Promise<void> {
-    return this.thread.close();
   }
 }
