@@ -164,7 +164,10 @@ class LoopNode implements RawNode {
         flushTrace: () => tracer?.flush(),
       };
     });
-    [this.name, this.heartbeat, this.beatAt, this.flushTrace] = [self, heartbeat, heartbeat, flushTrace];
+    this.name = self;
+    this.heartbeat = heartbeat;
+    this.beatAt = heartbeat;
+    this.flushTrace = flushTrace;
     const run = starts === undefined ? self : `${self};${starts}`;
     this.loop = new Loop(replica, { self, heartbeat, election }, { now: () => this.now, random }, run);
     flushTrace();

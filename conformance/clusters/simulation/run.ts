@@ -21,13 +21,13 @@ import { OldMessages } from './old-messages.ts';
 import { Operators } from './operators.ts';
 import { FEATURES, type Feature, type Activity } from './pairs.ts';
 import { Progress } from './progress.ts';
-import { Servers, type ServerOptions } from './servers.ts';
+import { Servers, type ServerHooks } from './servers.ts';
 import { loadMachine } from './user-machine.ts';
 import { sumOf } from '../../support/index.ts';
 
 /** One simulated run. Its seed determines the settings, the clients, the operators and the faults. */
 
-export interface RunOptions extends ClusterOptions, ServerOptions {
+export interface RunOptions extends ClusterOptions, ServerHooks {
   /** `mixed` is three or five, depending on the seed. */
   readonly nodes: number | 'mixed';
   /** The number of events that the replicas handle before the faults end. */

@@ -31,7 +31,7 @@ export interface Plant {
 /** The maximum clock drift, in percent (src/node/server/simulation/faults.ts). */
 const CLOCK_DRIFT = 15;
 
-export interface ServerOptions {
+export interface ServerHooks {
   /** Receives each server's trace log, in whole lines. docs/trace-log.md describes the format. */
   readonly trace?: (server: string, text: string) => void;
   /** A bug to inject into the servers. */
@@ -67,14 +67,14 @@ export class Servers<C, S, M, I extends Tagged, D> {
   private readonly runnable: Runnable<C, S, M, I, D>;
   private readonly traced: Traced<C, S, M, I>;
   private readonly cluster: Cluster;
-  private readonly options: ServerOptions;
+  private readonly options: ServerHooks;
   private readonly sources: Random;
   private readonly config: C;
   private readonly groups: readonly (GroupChecks & { readonly rules: Rules<S, M> })[];
   private readonly running: Map<string, readonly Replica<S, M>[]> = new Map();
   private runs = 0;
 
-  constructor(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>, cluster: Cluster, options: ServerOptions) {
+  constructor(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>, cluster: Cluster, options: ServerHooks) {
     [this.runnable, this.traced, this.cluster, this.options] = [runnable, traced, cluster, options];
     this.sources = cluster.random('sources');
     this.config = configFor(runnable, cluster.settings)();

@@ -60,7 +60,9 @@ class Splitter {
   /** Returns the next piece, or `undefined` if the data is not JSON. */
   piece(size: number): readonly unknown[] | undefined {
     const { rest, cursors } = this;
-    [this.tokens, this.room, this.rest] = [[], size, undefined];
+    this.tokens = [];
+    this.room = size;
+    this.rest = undefined;
     if (rest !== undefined) this.text(rest);
     for (let cursor = cursors.at(-1); cursor !== undefined && this.room > 0; cursor = cursors.at(-1)) {
       if (!('entries' in cursor ? this.stepInMap(cursor) : this.step(cursor))) return undefined;

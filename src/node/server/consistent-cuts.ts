@@ -131,7 +131,9 @@ class Cut<V> {
   private begin(): void {
     const { groups } = this.p;
     for (const end of this.endings.splice(0)) end();
-    [this.wanted, this.before, this.round] = [undefined, undefined, this.newRound()];
+    this.wanted = undefined;
+    this.before = undefined;
+    this.round = this.newRound();
     this.missing.clear();
     this.history = groups.map(() => new Map());
     this.endings = groups.map((group, n) => group.watch((applied, value) => this.see(n, applied, value)));

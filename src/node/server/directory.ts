@@ -10,7 +10,7 @@ import type { Peers } from './tcp/peers.ts';
 
 /**
  * Tracks the cluster's id, and the address and the data folder id of every other server. Servers exchange directories on each new connection and after
- * each change, before any other message. So no message from another cluster is handled (./cluster-identity.ts).
+ * each change, before any other message. So no message from another cluster is handled (see `isSameCluster`).
  *
  * An open directory also accepts members that were not listed at the start. A server has stored a member's address before it learns of that member
  * (docs/adr/0030-the-library.md).

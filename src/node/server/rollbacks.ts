@@ -18,7 +18,7 @@ import type { Change, World } from './world/world.ts';
  *
  * - Every envelope is stamped with its sender's run and number of durable writes. The receiver remembers the highest number.
  * - A server that starts shows its folder's history to the others, and takes no part until they have compared it with their memory.
- * - A server whose folder is old follows the rules of rollback/recovery.ts until it has caught up.
+ * - A server whose folder is old follows the rules of `recoveryOf` until it has caught up.
  */
 
 /** A starting server waits this many election timeouts for silent members. The wait is longer if no server that answers is running normally. */

@@ -15,7 +15,7 @@ import { encodeBatch } from './batch.ts';
  *
  * Most snapshots only append a batch to the previous snapshot, so they are cheap. The pieces are rebuilt once the batches are as long as the pieces.
  *
- * In chunks (chunks/manifest.ts), a base has the same head and pieces, one per line, but its head does not count the pieces.
+ * In chunks (see `Manifest`), a base has the same head and pieces, one per line, but its head does not count the pieces.
  */
 
 /** A state machine, with the number of client entries that it has applied. */
@@ -156,10 +156,10 @@ export function readTexts<V, O, R>(
 ): { readonly start?: Counted<V, R>; readonly batches: readonly string[] } {
   const [head] = texts;
   if (!isHead(head)) return { batches: texts };
-  const [reader, length] = [new BaseReader(app, head), headLength(texts)];
-  if (texts.length < length) unreadable();
-  for (const piece of texts.slice(1, length)) reader.add(piece);
-  return { start: reader.finish(), batches: texts.slice(length) };
+  const reader = new BaseReader(app, head);
+  const { base, batches } = partsOf(texts) ?? unreadable();
+  for (const piece of base.slice(1)) reader.add(piece);
+  return { start: reader.finish(), batches };
 }
 
 /** A serialization in progress. The state machine `of` is immutable, so it can be serialized across turns. */
@@ -205,7 +205,11 @@ export class SnapshotTexts<V, O, R> {
   begin(snapshot: readonly string[]): void {
     const length = headLength(snapshot);
     this.lengths = { pieces: lengthOf(snapshot.slice(0, length)), batches: lengthOf(snapshot.slice(length)) };
-    [this.snapshot, this.batches, this.values, this.size, this.preparation] = [snapshot, [], 0, 0, undefined];
+    this.snapshot = snapshot;
+    this.batches = [];
+    this.values = 0;
+    this.size = 0;
+    this.preparation = undefined;
   }
 
   /** Whether a snapshot is due. @param size the threshold for the applied values' total length @param least the threshold for a small state */

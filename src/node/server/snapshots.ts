@@ -319,7 +319,8 @@ export class Snapshots<V, O, R> {
     // A state that is newer than the base needs only the commands that it lacks.
     const known = machine.commands() >= manifest.base.count ? machine.commands() : undefined;
     const isStart = !this.isStarted;
-    [this.loading, this.texts] = [{ manifest }, undefined];
+    this.loading = { manifest };
+    this.texts = undefined;
     load({ chunks, world, guard }, manifest, known, machine.restorer(known !== undefined), () => {
       builder.adopt(manifest);
       this.loading = undefined;

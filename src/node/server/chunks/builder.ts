@@ -178,7 +178,8 @@ export class Builder {
       for (const { value } of values) this.lengths.pending -= value.length;
       return { ...chunk, from: values[0]?.from ?? 0, to: values.at(-1)?.to ?? 0 };
     });
-    [this.flush, this.flushedAt] = [undefined, this.p.world.now()];
+    this.flush = undefined;
+    this.flushedAt = this.p.world.now();
     this.change(this.base, [...this.commands, ...added], isHeld);
   }
 

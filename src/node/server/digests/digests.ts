@@ -41,7 +41,9 @@ export class Digests<V, R> {
 
   tick(beat: boolean): void {
     const position = this.machine.commands();
-    [this.isResting, this.ticked, this.isWriteDue] = [position === this.ticked, position, true];
+    this.isResting = position === this.ticked;
+    this.ticked = position;
+    this.isWriteDue = true;
     if (beat) this.disputes.beat();
   }
 
@@ -57,7 +59,8 @@ export class Digests<V, R> {
   changes(hasData: boolean, base: number): readonly Change[] {
     this.failure = this.disputes.defeat;
     if (!hasData && !this.isWriteDue && this.failure === undefined && this.final === undefined) return [];
-    [this.isWriteDue, this.writing] = [false, this.journal.tracks.state.last];
+    this.isWriteDue = false;
+    this.writing = this.journal.tracks.state.last;
     return this.journal.changes(base);
   }
 

@@ -65,7 +65,8 @@ export class Disputes<V, R> {
   /** Call it for every envelope. Returns true if it is a statement. */
   heard(from: string, envelope: Envelope): boolean {
     const statement = envelope.kind === 'refusal' ? readStatement(envelope.digests) : undefined;
-    const [known, run = 0] = [this.witnesses.get(from), envelope.stamp?.[0]];
+    const known = this.witnesses.get(from);
+    const run = envelope.stamp?.[0] ?? 0;
     const witness = known?.run === run ? known : new Witness(from, run);
     this.witnesses.set(from, witness);
     this.present.add(witness);

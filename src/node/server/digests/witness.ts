@@ -55,7 +55,9 @@ export class Witness {
   }
 
   hear(statement: Statement): void {
-    [this.statement, this.silence, this.next] = [statement, 0, { outcome: 0, state: 0 }];
+    this.statement = statement;
+    this.silence = 0;
+    this.next = { outcome: 0, state: 0 };
   }
 
   /** Compares the digests up to this server's own position. Returns the difference if it is new. */

@@ -31,9 +31,9 @@ export interface Identity {
   readonly agreed: Readonly<Record<string, string>>;
   /** The folder ids of the other servers that have joined, by server name. */
   readonly peers: Readonly<Record<string, string>>;
-  /** Where the other members listen, in a cluster that takes members at run time (../directory.ts). */
+  /** Where the other members listen, in a cluster that takes members at run time (see `Directory`). */
   readonly addresses?: Readonly<Record<string, Listed>>;
-  /** The cluster's unique id (../cluster-identity.ts). */
+  /** The cluster's unique id (see `isSameCluster`). */
   readonly clusterId?: string;
   /** The addresses in this server's options that a change of address has made obsolete, by server name. */
   readonly replaced?: Readonly<Record<string, string>>;

@@ -42,7 +42,9 @@ export class Peer {
     this.echo = challenge;
     if (run !== this.run) {
       if (echo !== this.challenge) return false;
-      [this.run, this.verdict, this.answers] = [run, undefined, []];
+      this.run = run;
+      this.verdict = undefined;
+      this.answers = [];
       this.runsSeen += 1;
     }
     this.serial = serial;

@@ -26,7 +26,7 @@ export interface Party {
   readonly joined: boolean;
   /** The cluster-wide settings, by the names that operators use. */
   readonly agreed: Readonly<Record<string, string>>;
-  /** Returns the cluster's id, or '' if it has none yet. A party with this function exchanges directories (../directory.ts). */
+  /** Returns the cluster's id, or '' if it has none yet. A party with this function exchanges directories (see `Directory`). */
   readonly clusterId?: () => string;
   /** Detects a lost folder, even between servers that refuse each other. */
   readonly memory?: {

@@ -18,7 +18,7 @@ interface PeersOptions extends Pick<ListenerOptions, 'party' | 'meet' | 'broken'
   readonly others: Readonly<Record<string, Address>>;
   readonly tls?: Certificates | undefined;
   receive(from: string, envelopes: readonly Envelope[]): void;
-  /** The directory that servers exchange before any message (see ../directory.ts). `text` returns a JSON object. */
+  /** The directory that servers exchange before any message (see `Directory`). `text` returns a JSON object. */
   readonly directory?: { readonly isOpen: boolean; text(): string; merge(from: string, data: unknown): void };
 }
 

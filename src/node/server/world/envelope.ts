@@ -62,9 +62,9 @@ export interface RefusalEnvelope {
   readonly removed?: boolean;
   /** A leader's notice that it hears no majority, so the others should elect a new leader. Older servers treat it as an ordinary refusal. */
   readonly deaf?: boolean;
-  /** The sender's progress (../reports.ts). The envelope's group is `NO_GROUP`. */
+  /** The sender's progress (see `Reports`). The envelope's group is `NO_GROUP`. */
   readonly report?: unknown;
-  /** The history of the sender's folder (../rollback/greeting.ts). The envelope's group is `NO_GROUP`. */
+  /** The history of the sender's folder (see `Greeting`). The envelope's group is `NO_GROUP`. */
   readonly greeting?: unknown;
   /** The sender's digests (../digests/witness.ts). The envelope's group is `NO_GROUP`. */
   readonly digests?: unknown;

@@ -124,7 +124,9 @@ export class RequestReader {
     const count = this.head('multibulk');
     if (count === undefined) return false;
     // An empty array gets no answer.
-    [this.missing, this.words, this.length] = [count, [], 0];
+    this.missing = count;
+    this.words = [];
+    this.length = 0;
     this.refusal = count > this.limits.words ? `a request of ${count} words is too long: at most ${this.limits.words}` : undefined;
     return true;
   }

@@ -110,7 +110,10 @@ export class Transaction {
   }
 
   private end(): void {
-    [this.plans, this.watched, this.size, this.excess] = [undefined, new Map(), 0, undefined];
+    this.plans = undefined;
+    this.watched = new Map();
+    this.size = 0;
+    this.excess = undefined;
   }
 
   private watch(keys: readonly string[]): Plan {

@@ -36,7 +36,9 @@ const OTHERS: ReadonlyMap<string, readonly [least: number, most: number]> = new 
 function planOf(request: readonly string[], { user, isReadOnly }: Bounds): Plan | string {
   const [word = '', ...args] = request;
   const name = word.toLowerCase();
-  const [ofKeys, plain, [least, most] = []] = [keyCommands.get(name), plainCommands.get(name), OTHERS.get(name)];
+  const ofKeys = keyCommands.get(name);
+  const plain = plainCommands.get(name);
+  const [least, most] = OTHERS.get(name) ?? [];
   const wrong = ofKeys && fits(ofKeys, args) ? misfit(ofKeys, args) : undefined;
   if ((ofKeys === undefined && least === undefined) || wrong === 'name') return 'Unknown Redis command called from script';
   const isWhole = ofKeys === undefined ? args.length >= (least ?? 0) && args.length <= (most ?? 0) : fits(ofKeys, args);

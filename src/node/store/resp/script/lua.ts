@@ -115,7 +115,10 @@ export class Lua {
    * @param grow called when a script needs more memory, which forces a reset afterwards. If it throws, the script ends.
    */
   constructor(program: URL | string, chunks: readonly Chunk[], answer: (words: readonly string[]) => string, grow: () => void) {
-    [this.program, this.chunks, this.answer, this.grow] = [new WebAssembly.Module(readFileSync(program)), chunks, answer, grow];
+    this.program = new WebAssembly.Module(readFileSync(program));
+    this.chunks = chunks;
+    this.answer = answer;
+    this.grow = grow;
     this.exports = this.instance();
     this.start = this.begin();
   }
