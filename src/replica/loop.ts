@@ -5,7 +5,7 @@ import { type Clock, electors, membersOf, Timers, type Timing } from './election
 import { Flow } from './flow.ts';
 import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
 import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
-import { Mail, type Body, type Message } from './mail.ts';
+import { type Body, Mail, type Message } from './mail.ts';
 import { isMember, Outsiders } from './outsiders.ts';
 import { decodePoll, Poll, type PollMessage } from './poll.ts';
 import { EarlierPromise } from './promises.ts';

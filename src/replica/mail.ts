@@ -1,6 +1,6 @@
+import type { View } from './contract/runnable.ts';
 import { lengthOf } from './length.ts';
 import type { Outgoing } from './replica.ts';
-import { type View } from './contract/runnable.ts';
 
 /** The body of a message between replicas. */
 export type Body =

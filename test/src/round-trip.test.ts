@@ -1,12 +1,12 @@
 /** Messages and durable states of the log protocols survive their encoders at any size. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { propertiesOf } from '../../src/core/assert.ts';
 import * as multiPaxos from '../../src/multi-paxos/index.ts';
 import * as pullRaft from '../../src/pull-raft/index.ts';
 import * as raft from '../../src/raft/index.ts';
 import { PROTOCOLS, withProtocol } from '../../src/replica/protocols/index.ts';
 import { EncodedCluster, type Event, type Message, type Subject } from './round-trip.ts';
-import { propertiesOf } from '../../src/core/assert.ts';
 
 /** A list is an array up to 64 items, and is stored in chunks of 32 beyond that. */
 const LENGTHS = [63, 64, 65, 96, 97, 2049];

@@ -6,10 +6,10 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { read } from '../../../src/core/index.ts';
 import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/node/store/backup/backup.ts';
+import { parsed } from '../../../src/replica/records.ts';
 import { usageError } from '../../checker/index.ts';
 import { counted, grouped } from '../../support/index.ts';
 import { Interrupted, readDataFile, reason, shellLine } from '../../support/index-node.ts';
-import { parsed } from '../../../src/replica/records.ts';
 
 /** The interval, in milliseconds, at which the client checks for an interruption. */
 const POLL_MS = 50;

@@ -3,7 +3,7 @@
  * some order of its operations explains every answer and places each operation between its request and its answer.
  */
 
-import { groupBy, getOrCompute } from '../../support/index.ts';
+import { getOrCompute, groupBy } from '../../support/index.ts';
 
 /** One operation of a client. */
 export interface Operation<O, R> {

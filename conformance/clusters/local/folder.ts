@@ -7,9 +7,9 @@ import { propertiesOf } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
 import { foreignFiles } from '../../../src/node/server/disk/foreign-files.ts';
 import { type ProtocolName, protocolName } from '../../../src/replica/protocols/index.ts';
+import { parsed } from '../../../src/replica/records.ts';
 import { usageError } from '../../checker/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
-import { parsed } from '../../../src/replica/records.ts';
 
 /** The settings that cannot change once there is data. */
 interface Shape {

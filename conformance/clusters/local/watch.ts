@@ -2,8 +2,8 @@
 import { get, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { read } from '../../../src/core/index.ts';
+import type { GroupStatus } from '../../../src/node/server/server.ts';
 import { quantile } from '../../../src/node/store/http/latency.ts';
-import { type GroupStatus } from '../../../src/node/server/server.ts';
 
 const { index, list, peek, text } = read;
 

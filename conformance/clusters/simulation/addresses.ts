@@ -2,7 +2,7 @@ import { Directory } from '../../../src/node/server/directory.ts';
 import { IdentityStore } from '../../../src/node/server/disk/data-folder.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
-import { type Cluster, type Node } from './cluster.ts';
+import type { Cluster, Node } from './cluster.ts';
 
 /**
  * Gives each member an address and a real `Directory`. A message arrives only if its sender dials the address at which the receiver listens. Each

@@ -6,7 +6,7 @@ import { Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import { ensure } from './checks/findings.ts';
-import { anyOf, groupAt, type Cluster } from './cluster.ts';
+import { anyOf, type Cluster, groupAt } from './cluster.ts';
 import { linesOf, type Members } from './members.ts';
 import type { UserMachine } from './user-machine.ts';
 import { inVersion, LAST_VERSION, type Ticketed } from './versions.ts';

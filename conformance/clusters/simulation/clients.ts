@@ -13,7 +13,7 @@ import { keyValueModel } from '../linearizability/key-value.ts';
 import { isEqual } from './checks/disk.ts';
 import { Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
-import { type Cluster, countRead, deposedIn, groupAt, leadersOf, type Workload, type Node, anyOf } from './cluster.ts';
+import { anyOf, type Cluster, countRead, deposedIn, groupAt, leadersOf, type Node, type Workload } from './cluster.ts';
 
 /** Simulated clients of the key-value store. Each client runs one operation at a time, and all operations are recorded in one history. */
 

@@ -1,21 +1,21 @@
+import { assert } from '../../../src/core/index.ts';
+import type { LockstepServer } from '../../../src/node/server/create-server.ts';
+import type { Directory } from '../../../src/node/server/directory.ts';
+import type { Settings } from '../../../src/node/server/server.ts';
 import { type FaultKind, Faults } from '../../../src/node/server/simulation/faults.ts';
+import { type Listener, Machines, type Process } from '../../../src/node/server/simulation/machines.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { View } from '../../../src/replica/contract/runnable.ts';
 import { membersOf } from '../../../src/replica/elections.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
+import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
-import { Replay, type Subject } from './checks/replay.ts';
-import { Machines, type Listener, type Process } from '../../../src/node/server/simulation/machines.ts';
-import { PROPERTIES, Watch } from './checks/watch.ts';
 import { Findings } from './checks/findings.ts';
-import { Overlaps, type Activity } from './pairs.ts';
 import { ReadRounds } from './checks/reads.ts';
-import { type Mix } from './mix.ts';
-import { type Settings } from '../../../src/node/server/server.ts';
-import { assert } from '../../../src/core/index.ts';
-import { type ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { type LockstepServer } from '../../../src/node/server/create-server.ts';
-import { type Directory } from '../../../src/node/server/directory.ts';
+import { Replay, type Subject } from './checks/replay.ts';
+import { PROPERTIES, Watch } from './checks/watch.ts';
+import type { Mix } from './mix.ts';
+import { type Activity, Overlaps } from './pairs.ts';
 
 /** The process on a simulated machine. */
 export interface Node extends Process {

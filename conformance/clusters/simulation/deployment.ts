@@ -1,11 +1,11 @@
 import { type EmbeddedApplication, UnreadableError } from '../../../src/node/server/application.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';
+import { getOrCompute } from '../../support/index.ts';
 import { ensure } from './checks/findings.ts';
 import type { Subject } from './checks/replay.ts';
 import { allMembers, anyOf, type Cluster } from './cluster.ts';
-import { tuningOf, type Own } from './mix.ts';
-import { getOrCompute } from '../../support/index.ts';
+import { type Own, tuningOf } from './mix.ts';
 
 /** The program and the settings that each server starts with. An operator changes them one server at a time. */
 

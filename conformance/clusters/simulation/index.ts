@@ -1,8 +1,8 @@
 import { FAULT_KINDS } from '../../../src/node/server/simulation/faults.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { SITUATIONS, type Found } from './checks/findings.ts';
+import { type Found, SITUATIONS } from './checks/findings.ts';
 import { requiredPairs } from './pairs.ts';
-import { type Counts, totalCounts, type RunReport } from './run.ts';
+import { type Counts, type RunReport, totalCounts } from './run.ts';
 
 /** The totals of many runs of one protocol, as plain data. */
 export interface Tally extends Counts {

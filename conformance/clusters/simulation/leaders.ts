@@ -1,5 +1,5 @@
 import type { Random } from '../../../src/replica/random.ts';
-import { anyOf, leadersOf, type Cluster } from './cluster.ts';
+import { anyOf, type Cluster, leadersOf } from './cluster.ts';
 import { askLeaders, hasHandedOver } from './operators.ts';
 
 /** The faults `depose` and `re-elect`, which keep terms short. Their timing follows the elections, because faults at random times rarely hit a young term. */

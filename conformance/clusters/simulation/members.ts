@@ -14,7 +14,7 @@ import type { Addresses } from './addresses.ts';
 import { isSameData } from './checks/disk.ts';
 import { ensure, Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
-import { anyOf, type Cluster, countRead, deposedIn, leadersOf, type Workload, type Node } from './cluster.ts';
+import { anyOf, type Cluster, countRead, deposedIn, leadersOf, type Node, type Workload } from './cluster.ts';
 import type { UserMachine } from './user-machine.ts';
 import { inVersion, LAST_VERSION, type Ticketed, unlabelled } from './versions.ts';
 

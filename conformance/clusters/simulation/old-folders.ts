@@ -3,7 +3,7 @@ import { isLedgerRecord, Ledger } from '../../../src/node/server/rollback/ledger
 import type { Folder } from '../../../src/node/server/simulation/machines.ts';
 import { electors } from '../../../src/replica/elections.ts';
 import type { Random } from '../../../src/replica/random.ts';
-import { type Cluster } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
 
 /**
  * The fault `old-folder`. An operator copies the folders of running servers, and later puts copies back on some of the servers. No protocol survives
@@ -103,7 +103,7 @@ export class OldFolders {
     const { machines, watch, happened } = this.cluster;
     const chosen = machines.names.flatMap((name) => {
       const [first, ...others] = this.copies.get(name) ?? [];
-      return first !== undefined && this.random.chance(0.5) ? [{ name, ...random.pick([first, ...others]) }] : [];
+      return first !== undefined && this.random.chance(0.5) ? [{ name, ...this.random.pick([first, ...others]) }] : [];
     });
     const names = chosen.map(({ name }) => name);
     // The witness of an earlier rollback must keep its folder until it has told the victim.

@@ -1,10 +1,10 @@
+import { propertiesOf } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';
-import { anyOf, type Cluster } from './cluster.ts';
-import { propertiesOf } from '../../../src/core/assert.ts';
 import { getOrCompute } from '../../support/index.ts';
+import { anyOf, type Cluster } from './cluster.ts';
 
 /**
  * The faults `hold` and `replay`, which deliver messages when they are most likely to be misunderstood. They know no protocol, and only delay or

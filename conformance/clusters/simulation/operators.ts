@@ -2,7 +2,7 @@ import type { Operation } from '../../../src/node/server/simulation/faults.ts';
 import type { View } from '../../../src/replica/contract/runnable.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
 import type { Random } from '../../../src/replica/random.ts';
-import { anyOf, leadersOf, type Workload, type Cluster } from './cluster.ts';
+import { anyOf, type Cluster, leadersOf, type Workload } from './cluster.ts';
 import type { Activity } from './pairs.ts';
 
 /** The longest pause between two tasks of one kind, in election timeouts. */

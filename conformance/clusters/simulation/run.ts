@@ -1,17 +1,18 @@
 import { asGiven } from '../../../src/core/assert.ts';
-import { type Tagged } from '../../../src/core/index.ts';
+import type { Tagged } from '../../../src/core/index.ts';
 import type { GroupStatus } from '../../../src/node/server/server.ts';
 import { FAULT_KINDS, type FaultKind, NOISES } from '../../../src/node/server/simulation/faults.ts';
-import { DiskFault, Machines } from '../../../src/node/server/simulation/machines.ts';
+import { DiskFault, type Machines } from '../../../src/node/server/simulation/machines.ts';
 import { realTimers, type World } from '../../../src/node/server/world/world.ts';
 import { withProtocol } from '../../../src/replica/protocols/index.ts';
-import { type Random } from '../../../src/replica/random.ts';
+import type { Random } from '../../../src/replica/random.ts';
+import { sumOf } from '../../support/index.ts';
 import { Addresses } from './addresses.ts';
 import { type Backup, Backups } from './backups.ts';
 import { type Found, foundBy, type Situation, Violation } from './checks/findings.ts';
 import { type Subject, startingWith } from './checks/replay.ts';
 import { Clients, storeSubject } from './clients.ts';
-import { allMembers, type Workload, Cluster, type ClusterOptions, type Driver, keysByGroup, type Node } from './cluster.ts';
+import { allMembers, Cluster, type ClusterOptions, type Driver, keysByGroup, type Node, type Workload } from './cluster.ts';
 import { Deployment } from './deployment.ts';
 import { LeaderFaults } from './leaders.ts';
 import { librarySubject, Members } from './members.ts';
@@ -19,11 +20,10 @@ import { type Mix, mixOf } from './mix.ts';
 import { OldFolders } from './old-folders.ts';
 import { OldMessages } from './old-messages.ts';
 import { Operators } from './operators.ts';
-import { FEATURES, type Feature, type Activity } from './pairs.ts';
+import { type Activity, FEATURES, type Feature } from './pairs.ts';
 import { Progress } from './progress.ts';
-import { Servers, type ServerHooks } from './servers.ts';
+import { type ServerHooks, Servers } from './servers.ts';
 import { loadMachine } from './user-machine.ts';
-import { sumOf } from '../../support/index.ts';
 
 /** One simulated run. Its seed determines the settings, the clients, the operators and the faults. */
 

@@ -10,10 +10,9 @@ import { commonHeader, type Fields, ProcessLog, Specification, type Unexplained,
 import { findSpec, packageRoot } from '../../runner/index-node.ts';
 import { counted, getOrCompute } from '../../support/index.ts';
 import { answerOf, type PoolWorker, runInPool, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
-
+import type { Found } from './checks/findings.ts';
 import { added, emptyTally, type Failure, missingPairs, type Tally, tallyOf, unreached } from './index.ts';
 import { minimized, type RunOptions, type RunReport, simulate } from './run.ts';
-import { type Found } from './checks/findings.ts';
 
 /** The options for the trace logs. */
 export interface LogOptions {

@@ -6,6 +6,7 @@ import type { Settings } from '../../../src/node/server/server.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { NewVoters, ReadAt, ReplicaEvent, Runnable } from '../../../src/replica/contract/runnable.ts';
+import type { Random } from '../../../src/replica/random.ts';
 import { createTracer, type Traced, type Tracer } from '../../../src/replica/trace/tracer.ts';
 import { ReplicaDisk } from './checks/disk.ts';
 import type { Rules } from './checks/evidence.ts';
@@ -14,9 +15,8 @@ import { MultiPaxosRules } from './checks/multi-paxos.ts';
 import { PullRaftRules } from './checks/pull-raft.ts';
 import { RaftRules } from './checks/raft.ts';
 import type { Mark, Reader } from './checks/reads.ts';
-import { type Cluster, type GroupChecks, type Node } from './cluster.ts';
-import { type Own } from './mix.ts';
-import { type Random } from '../../../src/replica/random.ts';
+import type { Cluster, GroupChecks, Node } from './cluster.ts';
+import type { Own } from './mix.ts';
 
 /** A bug that is injected into the servers, to test whether the simulation finds it. */
 export interface Plant {

@@ -3,11 +3,12 @@ import { asGiven } from '../../core/assert.ts';
 import type { Role, View } from '../../replica/contract/runnable.ts';
 import { membersOf } from '../../replica/elections.ts';
 import { whyNoName } from '../../replica/names.ts';
-import { type LockstepServer } from '../server/create-server.ts';
+import type { LockstepServer } from '../server/create-server.ts';
 import { type Directory, isAddress } from '../server/directory.ts';
 import { replaceBackup } from '../server/disk/backup-file.ts';
 import type { Goal } from '../server/membership.ts';
 import { OptionError } from '../server/options.ts';
+import { leaderless } from '../server/turns.ts';
 import type { Cancel } from '../server/world/world.ts';
 import type { Batch } from './batch.ts';
 import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
@@ -17,7 +18,6 @@ import type { Prepared } from './prepare.ts';
 import { saved } from './saving.ts';
 import { Sender } from './sender.ts';
 import { writeSnapshotFile } from './snapshot-file.ts';
-import { leaderless } from '../server/turns.ts';
 
 /** The promise-based API of one cluster member, on top of the callback-based server. */
 

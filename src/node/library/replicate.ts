@@ -1,18 +1,18 @@
 import { asGiven } from '../../core/assert.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName } from '../../replica/protocols/index.ts';
+import { isAddress } from '../server/directory.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import { eventLog, printWarnings } from '../server/events.ts';
 import { OptionError, type ServerOptions } from '../server/options.ts';
 import { startEmbedded } from '../server/start.ts';
 import type { Certificates } from '../server/tcp/peers.ts';
+import { defined } from '../server/world/fields.ts';
 import { realTimers } from '../server/world/world.ts';
 import { AbortError } from './errors.ts';
 import type { Apply, Inferred, Machine, Next, ResultOf, StateMachine } from './machine.ts';
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
 import { type Prepared, prepare, type Warn } from './prepare.ts';
-import { defined } from '../server/world/fields.ts';
-import { isAddress } from '../server/directory.ts';
 
 /** Starts a member with a folder and TCP connections. */
 

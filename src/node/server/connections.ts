@@ -1,9 +1,9 @@
 import { isMember } from '../../replica/outsiders.ts';
-import { type LockstepServer } from './create-server.ts';
+import type { LockstepServer } from './create-server.ts';
 import { Directory } from './directory.ts';
-import { type DataFolder } from './disk/data-folder.ts';
+import type { DataFolder } from './disk/data-folder.ts';
 import { StoreError } from './disk/identity.ts';
-import { type Emit } from './events.ts';
+import type { Emit } from './events.ts';
 import { addressOf, type ServerOptions } from './options.ts';
 import { keyFrom } from './tcp/frames.ts';
 import type { Party } from './tcp/handshake.ts';

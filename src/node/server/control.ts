@@ -8,7 +8,7 @@ import type { Reports } from './reports.ts';
 import type { Rollbacks } from './rollbacks.ts';
 import type { Settings } from './server.ts';
 import type { Clock } from './waiting.ts';
-import { type Envelope, type Send } from './world/envelope.ts';
+import type { Envelope, Send } from './world/envelope.ts';
 import type { World } from './world/world.ts';
 
 /** The access to a server's internals that the planned stop, the readiness check and the monitor share. */

@@ -16,13 +16,13 @@ import { Membership } from './membership.ts';
 import { Reports } from './reports.ts';
 import { isLedgerRecord } from './rollback/ledger.ts';
 import { Rollbacks } from './rollbacks.ts';
+import { type Components, Router } from './router.ts';
 import type { Result, Server, SessionRequest, Settings, Status, Change as Wanted } from './server.ts';
 import { condenser, Replicated } from './state-machine.ts';
-import { isFormatRecord, Versions } from './versions.ts';
-import { type Envelope, type Send } from './world/envelope.ts';
-import type { World } from './world/world.ts';
-import { type Components, Router } from './router.ts';
 import { Turns } from './turns.ts';
+import { isFormatRecord, Versions } from './versions.ts';
+import type { Envelope, Send } from './world/envelope.ts';
+import type { World } from './world/world.ts';
 
 /** Access to the whole state of a server's groups. */
 export interface Cutting<V> {

@@ -1,6 +1,6 @@
 import { Histogram } from './histogram.ts';
-import { type Settings } from './server.ts';
-import { type Clock } from './waiting.ts';
+import type { Settings } from './server.ts';
+import type { Clock } from './waiting.ts';
 
 /** A write counts as stalled after this many election timeouts. The other servers have given up on this one by then. */
 const PATIENCE = 2;

@@ -13,10 +13,10 @@ import { Commands, LogClock, Pace } from './leader.ts';
 import { ChangeQueue } from './roll-call.ts';
 import type { GroupStatus, Result } from './server.ts';
 import { type SnapshotParts, Snapshots } from './snapshots.ts';
-import { type RefusalEnvelope, type Send } from './world/envelope.ts';
+import type { Replicated } from './state-machine.ts';
+import type { RefusalEnvelope, Send } from './world/envelope.ts';
 import { runSlice, type Steps } from './world/steps.ts';
 import type { Change } from './world/world.ts';
-import { type Replicated } from './state-machine.ts';
 
 /**
  * One group on one server. It connects the replica loop (src/replica/loop.ts) to the clients and the state machine. A request passes through these

@@ -1,7 +1,7 @@
 import { answer, readRequest } from '../../client/index.ts';
 import { read } from '../../core/index.ts';
 import { CAUSES, type Leadership } from './history.ts';
-import { type Envelope, type Send } from './world/envelope.ts';
+import type { Envelope, Send } from './world/envelope.ts';
 import type { Cancel } from './world/world.ts';
 
 /**

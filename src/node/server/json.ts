@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { asRecord, asGiven } from '../../core/assert.ts';
+import { asGiven, asRecord } from '../../core/assert.ts';
 import { isSortedMap, mapOf, rootOf, type SortedMap } from './sorted-map.ts';
 import { childOf, type Tree, treeOf } from './sorted-tree.ts';
 import { messageOf } from './world/errors.ts';

@@ -2,14 +2,14 @@ import { answer, readRequest } from '../../client/index.ts';
 import { read } from '../../core/index.ts';
 import type { View } from '../../replica/contract/runnable.ts';
 import { electors } from '../../replica/elections.ts';
-import { type ClusterChange, type Loop } from '../../replica/loop.ts';
+import type { ClusterChange, Loop } from '../../replica/loop.ts';
 import { isMember } from '../../replica/outsiders.ts';
+import type { Replica } from '../../replica/replica.ts';
+import type { ChangeQueue } from './roll-call.ts';
 import type { Settings } from './server.ts';
 import type { ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
 import { oneOf, withFields } from './world/fields.ts';
 import type { Cancel, World } from './world/world.ts';
-import { type Replica } from '../../replica/replica.ts';
-import { type ChangeQueue } from './roll-call.ts';
 
 /**
  * Changes of the members and of the leader, asked for at any server. That server repeats its goal until a leader reports that it is reached. The leader

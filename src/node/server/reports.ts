@@ -1,5 +1,5 @@
 import { read } from '../../core/index.ts';
-import { type Settings, type GroupStatus } from './server.ts';
+import type { GroupStatus, Settings } from './server.ts';
 import { type Envelope, NO_GROUP, type Send } from './world/envelope.ts';
 import { withFields } from './world/fields.ts';
 import type { World } from './world/world.ts';

@@ -1,13 +1,13 @@
 import { asGiven } from '../../core/assert.ts';
 import { type Application, whyNotSend } from './application.ts';
-import { Cuts } from './consistent-cuts.ts';
-import { Control } from './control.ts';
-import { Group } from './group.ts';
-import { Membership } from './membership.ts';
-import { Reports } from './reports.ts';
-import { Rollbacks } from './rollbacks.ts';
+import type { Cuts } from './consistent-cuts.ts';
+import type { Control } from './control.ts';
+import type { Group } from './group.ts';
+import type { Membership } from './membership.ts';
+import type { Reports } from './reports.ts';
+import type { Rollbacks } from './rollbacks.ts';
 import type { Settings } from './server.ts';
-import { Versions } from './versions.ts';
+import type { Versions } from './versions.ts';
 import type { Envelope } from './world/envelope.ts';
 import type { World } from './world/world.ts';
 

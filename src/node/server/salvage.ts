@@ -8,9 +8,9 @@ import { Journal } from './digests/journal.ts';
 import { openDataFolder } from './disk/data-folder.ts';
 import { readIdentity, StoreError } from './disk/identity.ts';
 import { settingsFor } from './options.ts';
+import { Replicated } from './state-machine.ts';
 import { runSlice, type Steps } from './world/steps.ts';
 import { type ChunkStore, type Disk, realTimers, type World } from './world/world.ts';
-import { Replicated } from './state-machine.ts';
 
 /** Computes the state in the folder of a stopped server with one group, without asking other servers. */
 

@@ -1,3 +1,4 @@
+import { propertiesOf } from '../../core/assert.ts';
 import { assert, read } from '../../core/index.ts';
 import type { MachineAt } from '../../replica/contract/runnable.ts';
 import { membersOf } from '../../replica/elections.ts';
@@ -14,7 +15,6 @@ import { linesOf, partsOf, SnapshotTexts } from './snapshot-format.ts';
 import type { Replicated } from './state-machine.ts';
 import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from './world/envelope.ts';
 import type { Cancel, ChunkStore, World } from './world/world.ts';
-import { propertiesOf } from '../../core/assert.ts';
 
 /** The most characters in a chunk, unless one line is longer. */
 const MAX_CHUNK = 2 ** 20;

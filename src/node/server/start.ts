@@ -5,6 +5,7 @@ import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createTracer } from '../../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
 import { ChunkError } from './chunks/chunks.ts';
+import { Connections } from './connections.ts';
 import { type Cutting, configFor, createEmbedded, type LockstepServer } from './create-server.ts';
 import { SecondClusterError } from './directory.ts';
 import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
@@ -15,10 +16,9 @@ import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, se
 import { prepareStop } from './planned-stop.ts';
 import { spaceOf } from './resources.ts';
 import type { Server, Settings } from './server.ts';
-import { Peers } from './tcp/peers.ts';
+import type { Peers } from './tcp/peers.ts';
 import { openTraceFile, type TraceFile } from './trace-file.ts';
 import { realWorld, type World } from './world/world.ts';
-import { Connections } from './connections.ts';
 
 /** Starts a server with a folder and TCP connections. */
 

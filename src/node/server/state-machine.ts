@@ -16,7 +16,7 @@ import { type Application, ApplyError, type EmbeddedApplication, UnreadableError
 import { decodeBatch } from './batch.ts';
 import { DivergenceError } from './digests/digester.ts';
 import type { Journal } from './digests/journal.ts';
-import { BaseReader, type Counted, readTexts, textsOf, type Restorer } from './snapshot-format.ts';
+import { BaseReader, type Counted, type Restorer, readTexts, textsOf } from './snapshot-format.ts';
 import { runAll, type Steps } from './world/steps.ts';
 
 function configOf<V, O, R>(app: Application<V, O, R>, timeout: number): SessionConfig<V, O, R> {

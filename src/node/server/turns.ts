@@ -4,9 +4,9 @@ import { DivergedError } from '../../replica/diverged.ts';
 import { ApplyError, UnreadableError } from './application.ts';
 import { ChunkError, DiskError } from './chunks/chunks.ts';
 import { DivergenceError } from './digests/digester.ts';
+import type { Components, Router } from './router.ts';
 import type { Envelope } from './world/envelope.ts';
 import type { Cancel, Change } from './world/world.ts';
-import { type Components, type Router } from './router.ts';
 
 /**
  * Drives a server from its start until it stops or fails. A turn handles all pending input and writes the changes in one disk write.

@@ -6,7 +6,7 @@ import { type LogFormats, UnreadableError } from './application.ts';
 import { Census, type CensusGroup } from './census.ts';
 import type { Admission } from './gateway.ts';
 import type { FormatStatus, Settings } from './server.ts';
-import { type Envelope, type Send } from './world/envelope.ts';
+import type { Envelope, Send } from './world/envelope.ts';
 import type { Change, Key, World } from './world/world.ts';
 
 /**

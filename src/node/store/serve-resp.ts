@@ -1,6 +1,6 @@
 import { createServer, type Socket } from 'node:net';
 import { STOPPING } from '../server/gateway.ts';
-import { type Status, type GroupStatus } from '../server/server.ts';
+import type { GroupStatus, Status } from '../server/server.ts';
 import { listen } from '../server/tcp/listen.ts';
 import { until } from '../server/waiting.ts';
 import { LAST_ANSWERS, type Listening, untilQuiet } from './access/port.ts';

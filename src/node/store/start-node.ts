@@ -1,6 +1,7 @@
 import { OptionError, type ServerOptions } from '../server/options.ts';
 import { checkVoters } from '../server/readiness.ts';
 import { published, type RunningServer, startEmbedded } from '../server/start.ts';
+import { checkHost, type Listening } from './access/port.ts';
 import { type Access, accessBy, accessOf } from './access/users.ts';
 import { probeOf } from './http/health.ts';
 import { serveHttp } from './http/index.ts';
@@ -9,7 +10,6 @@ import { EventLoopMeter, nodeOverview } from './http/overview.ts';
 import { keyStore } from './kv/key-store.ts';
 import type { KvOp, KvResponse } from './kv/operations.ts';
 import { serveResp } from './serve-resp.ts';
-import { checkHost, type Listening } from './access/port.ts';
 
 /** Starts a server of the key-value store, with its ports for clients of Redis and HTTP. */
 

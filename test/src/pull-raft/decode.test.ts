@@ -1,11 +1,11 @@
 /** The decoder returns a valid message or `undefined`. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { propertiesOf } from '../../../src/core/assert.ts';
 import { decode, type PullRaftMessage } from '../../../src/pull-raft/index.ts';
 import { paths, replaced } from '../mutations.ts';
 import { anyMessage } from './arbitrary.ts';
 import { entries, heartbeat, heartbeatAnswer, noop, position, pull, pulled, report, requestVote, stepUp, vote } from './make.ts';
-import { propertiesOf } from '../../../src/core/assert.ts';
 
 const read: PullRaftMessage = { type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index: 3 };
 const answer = pulled(2, [...entries(1, 2), noop(2)], 1, { commitPoint: position(1, 1), syncSource: 's3' });

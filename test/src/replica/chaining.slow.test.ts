@@ -1,10 +1,10 @@
 /** Five replicas of pull-based Raft choose their sync sources, on a simulated clock. */
 import { expect, it } from 'vitest';
+import { asGiven } from '../../../src/core/assert.ts';
 import { at, mapOf } from '../../../src/core/index.ts';
 import { createRawNode } from '../../../src/replica/index.ts';
-import { Cluster, validated } from './cluster.ts';
-import { asGiven } from '../../../src/core/assert.ts';
 import { protocolFields } from './bodies.ts';
+import { Cluster, validated } from './cluster.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const CHAIN = { c: ['b'], d: ['c', 'b'], e: ['d'] };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createRawNode, type Message, PROTOCOLS, type ProtocolName } from '../../../src/replica/index.ts';
-import { Cluster, type Machine } from './cluster.ts';
 import { protocolFields } from './bodies.ts';
+import { Cluster, type Machine } from './cluster.ts';
 
 const typeOf = ({ body }: Message): string => String(protocolFields(body).type);
 

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Message, ProtocolName } from '../../../src/replica/index.ts';
 import type { ClusterChange } from '../../../src/replica/loop.ts';
-import { Cluster, validated } from './cluster.ts';
 import { protocolFields } from './bodies.ts';
+import { Cluster, validated } from './cluster.ts';
 
 const VALUES = ['x', 'y', 'z'];
 

@@ -2,10 +2,10 @@ import type { EmbeddedApplication } from '../../../../src/node/server/applicatio
 import { decodeBatch } from '../../../../src/node/server/batch.ts';
 import { anyDifference } from '../../../../src/node/server/json.ts';
 import type { Counted } from '../../../../src/node/server/snapshot-format.ts';
+import { Replicated } from '../../../../src/node/server/state-machine.ts';
 import { isSameData } from './disk.ts';
 import { ensure, type Findings } from './findings.ts';
 import type { ReadRounds } from './reads.ts';
-import { Replicated } from '../../../../src/node/server/state-machine.ts';
 
 /**
  * Applies a group's committed entries to one more state machine, which never crashes and never loads a snapshot. The servers' states and the clients'

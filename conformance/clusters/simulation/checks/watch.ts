@@ -1,12 +1,12 @@
 import { propertiesOf } from '../../../../src/core/assert.ts';
 import { compare, read } from '../../../../src/core/index.ts';
+import { withFields } from '../../../../src/node/server/world/fields.ts';
 import type { Stored, View } from '../../../../src/replica/contract/runnable.ts';
 import { electors } from '../../../../src/replica/elections.ts';
 import type { ProtocolName } from '../../../../src/replica/protocols/index.ts';
 import { ALPHA } from '../../../../src/replica/protocols/multi-paxos.ts';
+import type { Electorate } from './evidence.ts';
 import { ensure, type Findings } from './findings.ts';
-import { withFields } from '../../../../src/node/server/world/fields.ts';
-import { type Electorate } from './evidence.ts';
 
 /**
  * Checks the specifications' safety properties on running servers. Each check covers only what a step has changed, so it costs about

@@ -1,7 +1,7 @@
 import { assert } from '../../../core/index.ts';
+import { MAX_VALUES } from '../snapshot-format.ts';
 import { type Applied, type Base, type Chunk, type Commands, endOf, type Files, type Manifest, total } from './manifest.ts';
 import { ChunkWriter, type WriterParts } from './writer.ts';
-import { MAX_VALUES } from '../snapshot-format.ts';
 
 /** The base is rebuilt when the files are longer than a new base would be, by this share. That bounds the folder's size. */
 const MAX_WASTE = 0.25;

@@ -1,7 +1,7 @@
+import type { Restorer } from '../snapshot-format.ts';
 import type { World } from '../world/world.ts';
 import type { Chunks, Guard } from './chunks.ts';
 import type { Chunk, Manifest } from './manifest.ts';
-import { type Restorer } from '../snapshot-format.ts';
 
 /**
  * A step ends after this many milliseconds. The server handles messages between steps, so shorter steps would mean more turns and disk writes. A server

@@ -1,8 +1,8 @@
+import type { Receiving } from '../server.ts';
 import type { ChunkEnvelope, FetchEnvelope } from '../world/envelope.ts';
 import type { World } from '../world/world.ts';
 import type { Chunks } from './chunks.ts';
 import { type Chunk, chunksOf, type Files, type Manifest, onOwnFiles, total } from './manifest.ts';
-import { type Receiving } from '../server.ts';
 
 /** The most chunks that are requested but not yet durable. They must fit into a connection's queue, so groups with the same sender take turns. */
 const WINDOW = 4;

@@ -1,9 +1,9 @@
 import { type Random, randomOf } from '../../../replica/random.ts';
+import { idOf } from '../disk/compaction.ts';
 import type { Identity } from '../disk/identity.ts';
+import { compareKeys } from '../disk/records.ts';
 import type { Envelope } from '../world/envelope.ts';
 import type { Cancel, Change, ChunkStore, Done, Key, World } from '../world/world.ts';
-import { compareKeys } from '../disk/records.ts';
-import { idOf } from '../disk/compaction.ts';
 
 /** Simulated machines with clocks, disks and a network, all determined by a seed. Events happen one at a time, and take no simulated time. */
 

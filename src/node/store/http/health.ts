@@ -1,8 +1,8 @@
+import type { Verdict } from '../../server/readiness.ts';
 import type { GroupStatus } from '../../server/server.ts';
+import type { StoreServer } from '../kv/key-store.ts';
 import type { StoreOp } from '../kv/operations.ts';
 import type { Answer } from './requests.ts';
-import { type StoreServer } from '../kv/key-store.ts';
-import { type Verdict } from '../../server/readiness.ts';
 
 /** Milliseconds in which a read must be answered. An election usually takes less. */
 const TIMEOUT = 2000;

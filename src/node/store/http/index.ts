@@ -10,13 +10,13 @@ import { LAST_ANSWERS, type Listening, untilQuiet } from '../access/port.ts';
 import type { Access } from '../access/users.ts';
 import { LONGEST_LINE } from '../backup/backup.ts';
 import type { Store } from '../kv/data/store.ts';
+import type { StoreServer } from '../kv/key-store.ts';
 import { Health } from './health.ts';
 import { keyIn, operate, putOf } from './keys.ts';
 import { METRICS_TYPE, metricsOf, monitorMetricsOf } from './metrics.ts';
 import { backup, change, membershipIn, pour, restore } from './operators.ts';
 import type { NodeOverview } from './overview.ts';
 import { type Answer, bodyOf, checkOrigin, checkUser, HttpError } from './requests.ts';
-import { type StoreServer } from '../kv/key-store.ts';
 
 interface HttpOptions {
   readonly host: string;

@@ -2,9 +2,9 @@ import { isUtf8 } from 'node:buffer';
 import { match, P } from 'ts-pattern';
 import { propertiesOf } from '../../../core/assert.ts';
 import { bytesIn } from '../backup/backup.ts';
+import { type StoreServer, submit } from '../kv/key-store.ts';
 import { type KvResponse, refusalOf, type StoreOp } from '../kv/operations.ts';
 import { type Answer, HttpError } from './requests.ts';
-import { submit, type StoreServer } from '../kv/key-store.ts';
 
 /** Keys and values over HTTP. Values are UTF-8 strings, or base64 for other bytes. */
 

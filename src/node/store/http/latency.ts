@@ -1,5 +1,5 @@
 import { BOUNDS, Histogram, type Latencies } from '../../server/histogram.ts';
-import { type StoreServer } from '../kv/key-store.ts';
+import type { StoreServer } from '../kv/key-store.ts';
 
 /** Measures the latency of a server's operations. */
 

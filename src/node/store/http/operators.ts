@@ -7,9 +7,9 @@ import type { Result, Change as Wanted } from '../../server/server.ts';
 import { backupOf, keyText, type Row, rowIn } from '../backup/backup.ts';
 import { rowsOf } from '../backup/rows.ts';
 import { NEVER, type Store } from '../kv/data/store.ts';
+import { type StoreServer, submit } from '../kv/key-store.ts';
 import { type Expected, type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
 import { type Answer, HttpError } from './requests.ts';
-import { submit, type StoreServer } from '../kv/key-store.ts';
 
 /** The HTTP endpoints for operators: membership, leadership, backup and restore. */
 

@@ -1,8 +1,8 @@
 import { Histogram, type Latencies } from '../../server/histogram.ts';
 import type { GroupOverview, Overview } from '../../server/monitor.ts';
+import type { Started } from '../../server/start.ts';
 import type { Store } from '../kv/data/store.ts';
-import { type Started } from '../../server/start.ts';
-import { type KvResponse, type StoreOp } from '../kv/operations.ts';
+import type { KvResponse, StoreOp } from '../kv/operations.ts';
 
 /** A server's overview, with the numbers of keys and the event loop's delay. */
 export interface NodeOverview extends Overview {

@@ -1,4 +1,5 @@
 import { type Application, loadAll } from '../../server/application.ts';
+import type { Result, Server } from '../../server/server.ts';
 import { keyFilter } from '../parsing/pattern.ts';
 import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './basic-operations.ts';
 import { TOO_LONG } from './commands/call.ts';
@@ -27,7 +28,6 @@ import {
   type TransactionResponse,
 } from './operations.ts';
 import { loader, save, saveToFiles } from './pieces.ts';
-import { type Result, type Server } from '../../server/server.ts';
 
 type Of<T extends StoreKeyOp['type']> = Extract<StoreKeyOp, { readonly type: T }>;
 

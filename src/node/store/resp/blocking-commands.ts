@@ -1,4 +1,4 @@
-import { isList, keysIn, type Said, SYNTAX, TWO, type KeyPlaces } from '../kv/commands/call.ts';
+import { isList, type KeyPlaces, keysIn, type Said, SYNTAX, TWO } from '../kv/commands/call.ts';
 import { idText } from '../kv/commands/stream-ids.ts';
 import { readRequest, type StreamRequest } from '../kv/commands/stream-request.ts';
 import type { Store } from '../kv/data/store.ts';

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Result } from '../../server/server.ts';
 import type { Store } from '../kv/data/store.ts';
+import { submit } from '../kv/key-store.ts';
 import { MAX_SCAN, type ScanOp, type StoreKeyOp } from '../kv/operations.ts';
 import { keyFilter } from '../parsing/pattern.ts';
 import * as reply from './replies.ts';
 import type { Serving } from './waits.ts';
-import { submit } from '../kv/key-store.ts';
 
 /** The number of keys that are examined in one turn of the event loop. It takes a few milliseconds. */
 export const SCAN_STEP = 4096;

@@ -1,6 +1,6 @@
+import { createHash } from 'node:crypto';
 import type { Rights } from '../access/users.ts';
 import type { Expected, KeyResponse, StoreKeyOp } from '../kv/operations.ts';
-import { createHash } from 'node:crypto';
 
 /** The interface between the commands and the script runner. */
 

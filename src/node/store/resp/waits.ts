@@ -4,8 +4,8 @@ import type { Result } from '../../server/server.ts';
 import { decodeSaid } from '../kv/commands/call.ts';
 import { NEVER, type Store, type Value } from '../kv/data/store.ts';
 import type { StructureType } from '../kv/data/types.ts';
+import { type StoreServer, submit } from '../kv/key-store.ts';
 import { isWrongType, type KvResponse, type StoreKeyOp } from '../kv/operations.ts';
-import { submit, type StoreServer } from '../kv/key-store.ts';
 
 /** A server with access to the states of its groups. */
 export type Serving = StoreServer & Pick<Cutting<Store>, 'look' | 'watch'>;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
 import { SAMPLE_MACHINES } from '../../../../conformance/clusters/simulation/user-machine.ts';
-import { CRASHES, search } from './search.ts';
 import { propertiesOf } from '../../../../src/core/assert.ts';
+import { CRASHES, search } from './search.ts';
 
 const ignoresReadIndex: Plant = {
   protocol: (runnable) => ({

@@ -19,7 +19,7 @@ it.each(PROTOCOLS)('a learner on a slow link is promoted to voter while clients 
     write();
     cluster.run(1);
   }
-  leader.pursue({ be: 'voter', name: 'n4' }, (progress) => {
+  leader.membership.pursue({ be: 'voter', name: 'n4' }, (progress) => {
     state = progress.state;
   });
   cluster.run(1500);
@@ -35,7 +35,8 @@ it('when two callers ask to remove the same voter, neither is told that it succe
   const leader = cluster.servers.get(name) as LockstepServer<Counters, Add, number>;
   cluster.latency = 20;
   const states: string[] = [];
-  for (let n = 0; n < 2; n++) leader.pursue({ be: 'removed', name: name === 'n1' ? 'n2' : 'n1' }, ({ state }) => states.push(state));
+  for (let n = 0; n < 2; n++)
+    leader.membership.pursue({ be: 'removed', name: name === 'n1' ? 'n2' : 'n1' }, ({ state }) => states.push(state));
   for (let time = 0; time < 2000 && !states.includes('reached'); time++) cluster.run(1);
   cluster.crash(name);
   cluster.boot(name);

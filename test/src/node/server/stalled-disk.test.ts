@@ -11,7 +11,7 @@ it.each(PROTOCOLS)('a leader whose disk stalls steps down, and works as a follow
   ask(cluster, leader, { key: 'a', n: 1 });
   cluster.run(50);
   const roles: string[] = [];
-  operated.server(leader).observe(({ role }) => roles.at(-1) === role || roles.push(role));
+  operated.server(leader).turns.observe(({ role }) => roles.at(-1) === role || roles.push(role));
   cluster.latencies.set(leader, 6000);
   const sent = ask(cluster, leader, { key: 'b', n: 1 });
   cluster.run(700);

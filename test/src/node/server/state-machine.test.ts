@@ -4,7 +4,7 @@ import type { Entry } from '../../../../src/client/index.ts';
 import { decodeBatch, encodeBatch, encodeEntry } from '../../../../src/node/server/batch.ts';
 import { SnapshotTexts } from '../../../../src/node/server/snapshot-format.ts';
 import { condenser, Replicated } from '../../../../src/node/server/state-machine.ts';
-import { type Add, counters, type Counters } from '../cluster.ts';
+import { type Add, type Counters, counters } from '../cluster.ts';
 
 const TIMEOUT = 1_000_000;
 

@@ -2,10 +2,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 import type { ProtocolName } from '../../../../src/node/library/index.ts';
 import { directly } from './patch.ts';
 import type { Process, System } from './processes.ts';
-import { propertiesOf } from '../../../../src/core/assert.ts';
 
 /** A running server whose state is a collection of items. */
 export interface Service {

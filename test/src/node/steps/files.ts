@@ -2,12 +2,12 @@
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { basename } from 'node:path';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 import { read } from '../../../../src/core/index.ts';
 import { LogDisk } from '../../../../src/node/server/disk/log-disk.ts';
 import { BLOCK } from '../../../../src/node/server/disk/records.ts';
 import { type Call, directly, invoke, patch } from './patch.ts';
 import { type Process, systemError } from './processes.ts';
-import { propertiesOf } from '../../../../src/core/assert.ts';
 
 /** The milliseconds of an asynchronous call. */
 const LATENCY = 0.1;

@@ -3,9 +3,9 @@ import { symlinkSync } from 'node:fs';
 import { Agent } from 'node:http';
 import net from 'node:net';
 import { Duplex } from 'node:stream';
+import { propertiesOf } from '../../../../src/core/assert.ts';
 import { type Call, directly, invoke, patch } from './patch.ts';
 import { type Process, systemError } from './processes.ts';
-import { propertiesOf } from '../../../../src/core/assert.ts';
 
 /** In milliseconds. */
 const LATENCY = 0.5;

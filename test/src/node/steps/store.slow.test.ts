@@ -3,13 +3,13 @@ import { Command } from 'commander';
 import { expect } from 'vitest';
 import { registerBackup, registerRestore } from '../../../../conformance/cli/commands/backup.ts';
 import { contents } from '../../../../conformance/clusters/index.ts';
+import { asGiven, propertiesOf } from '../../../../src/core/assert.ts';
 import type { Result } from '../../../../src/node/server/server.ts';
 import { readBackup } from '../../../../src/node/store/backup/backup.ts';
 import type { KvOp, KvResponse } from '../../../../src/node/store/kv/operations.ts';
 import { startNode } from '../../../../src/node/store/start-node.ts';
 import { addressesOf, Cluster, type Hooks, portOf, type Service, TIMING } from './cluster.ts';
 import { failEveryStep } from './fail-every-step.ts';
-import { asGiven, propertiesOf } from '../../../../src/core/assert.ts';
 
 /** More keys than any operation writes. */
 const KEYS = Array.from({ length: 8 }, (_, n) => `item ${n + 1}`);

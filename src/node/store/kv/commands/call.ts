@@ -1,7 +1,7 @@
+import { propertiesOf } from '../../../../core/assert.ts';
 import { parsed } from '../../../../replica/records.ts';
 import { integerOf, NO_INTEGER } from '../../parsing/numbers.ts';
 import { type Keys, Refusal } from './keys.ts';
-import { propertiesOf } from '../../../../core/assert.ts';
 
 /** The types and helpers for commands on structures. */
 

@@ -2,14 +2,14 @@ import { setImmediate } from 'node:timers/promises';
 import type { Result as Submitted } from '../../../server/server.ts';
 import { messageOf } from '../../../server/world/errors.ts';
 import { Store } from '../../kv/data/store.ts';
+import { submit } from '../../kv/key-store.ts';
 import { type KeyResponse, lengthOf, type StoreKeyOp } from '../../kv/operations.ts';
 import * as reply from '../replies.ts';
-import { type Result, type ScriptStep, type Scripts, type ScriptTransaction, ScriptCache } from '../script-transaction.ts';
+import { type Result, ScriptCache, type ScriptStep, type Scripts, type ScriptTransaction } from '../script-transaction.ts';
 import type { Serving } from '../waits.ts';
 import { boundsOf, DryRun, Elsewhere } from './dry-run.ts';
 import { Interpreter, TooSlow } from './interpreter.ts';
 import { ScriptThread } from './script-thread.ts';
-import { submit } from '../../kv/key-store.ts';
 
 /** A server's script runner. */
 

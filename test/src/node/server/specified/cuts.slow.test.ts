@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
-import { type CutParts, Cuts } from '../../../../../src/node/server/consistent-cuts.ts';
 import { asGiven } from '../../../../../src/core/assert.ts';
+import { type CutParts, Cuts } from '../../../../../src/node/server/consistent-cuts.ts';
 
 type Action =
   | { readonly type: 'Take' }

@@ -1,5 +1,6 @@
 /** Runs two real replica loops with drifting clocks and pauses, and validates their leases and promises against the specification. */
 import { expect, it } from 'vitest';
+import { asGiven } from '../../../../../src/core/assert.ts';
 import { configFor } from '../../../../../src/node/server/create-server.ts';
 import type { Settings } from '../../../../../src/node/server/server.ts';
 import type { RaftState } from '../../../../../src/raft/index.ts';
@@ -9,9 +10,8 @@ import { randomOf } from '../../../../../src/replica/random.ts';
 import type { Key } from '../../../../../src/replica/records.ts';
 import { openReplica, type Replica } from '../../../../../src/replica/replica.ts';
 import { SEED } from '../../../../seed.ts';
-import { expectValid, type Line } from './validate.ts';
-import { asGiven } from '../../../../../src/core/assert.ts';
 import { protocolFields } from '../../../replica/bodies.ts';
+import { expectValid, type Line } from './validate.ts';
 
 const STEPS = 800;
 const NAMES = ['n1', 'n2'];
@@ -92,7 +92,7 @@ function run(constants: Constants): readonly Line[] {
     const hears = batch.length > 0 && leader.awaits(round) && random.chance(0.8);
     if (random.chance(0.6)) leader.loop.read(token);
     // Otherwise CheckQuorum would end the lease before the clock does.
-    leader.loop.heard('n2');
+    leader.loop.timers.heard('n2');
     if (random.chance(0.3)) leader.loop.tick(true, 1);
     const serves = leader.turn(hears, follower).reads.includes(token);
     return { action: 'LeaderTurn', hears, starts: leader.state.reading.round > round, serves };

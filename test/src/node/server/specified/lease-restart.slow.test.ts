@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
+import { asGiven } from '../../../../../src/core/assert.ts';
 import { configFor } from '../../../../../src/node/server/create-server.ts';
 import type { Settings } from '../../../../../src/node/server/server.ts';
 import { Loop } from '../../../../../src/replica/loop.ts';
@@ -9,7 +10,6 @@ import { storedPromise } from '../../../../../src/replica/promises.ts';
 import { raft } from '../../../../../src/replica/protocols/raft.ts';
 import type { Key } from '../../../../../src/replica/records.ts';
 import { openReplica } from '../../../../../src/replica/replica.ts';
-import { asGiven } from '../../../../../src/core/assert.ts';
 import { protocolFields } from '../../../replica/bodies.ts';
 
 const NAMES = ['n1', 'n2'];

@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
+import { propertiesOf } from '../../../../../src/core/assert.ts';
 import { read } from '../../../../../src/core/index.ts';
 import { withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { createRawNode, type RawNode } from '../../../../../src/replica/raw-node.ts';
 import { type TestCluster, threeServers } from '../../cluster.ts';
-import { propertiesOf } from '../../../../../src/core/assert.ts';
 
 const members = ['n1', 'n2'];
 const HEARTBEATS = {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
+import { asGiven } from '../../../../../src/core/assert.ts';
 import type { Application } from '../../../../../src/node/server/application.ts';
 import { encodeBatch, encodeEntry } from '../../../../../src/node/server/batch.ts';
 import { replay } from '../../../../../src/node/server/salvage.ts';
-import { runAll } from '../../../../../src/node/server/world/steps.ts';
-import { asGiven } from '../../../../../src/core/assert.ts';
 import { Replicated } from '../../../../../src/node/server/state-machine.ts';
+import { runAll } from '../../../../../src/node/server/world/steps.ts';
 
 const [GAP, REGISTER] = [-1, 0];
 

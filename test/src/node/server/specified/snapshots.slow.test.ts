@@ -45,7 +45,7 @@ class Host {
         const count = group.machine.commands();
         return [{ count, value, padding: ' '.repeat(count % 100 < 30 ? 0 : 20_000) }];
       },
-      load: ([piece]) => (piece as { value: Counters }).value,
+      load: ([piece]) => (piece as { value: Record<string, number> }).value,
     };
     const write: World['disk']['write'] = (changes, done) =>
       world.after(this.delay(80), () =>

@@ -130,7 +130,8 @@ export class UpgradeCluster {
     this.log(host, { action: 'Start', release }, started(self, release, host.seen.stored));
     this.snapshots.attach(group);
     observe('before', group.loop, 'propose', (value: string) => this.log(host, { action: 'AppendEntry', format: formatIn(value) }));
-    if (versions === undefined) observe('before', server, 'take', (_: string, envelope: Envelope) => this.received(host, envelope));
+    if (versions === undefined)
+      observe('before', Reflect.get(server, 'router'), 'take', (_: string, envelope: Envelope) => this.received(host, envelope));
     else this.follow(host, versions, group);
     return server;
   }

@@ -1,6 +1,6 @@
+import { propertiesOf } from '../../../../../src/core/assert.ts';
 import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
-import { propertiesOf } from '../../../../../src/core/assert.ts';
 
 /** A store that runs commands given as words. */
 export class Told {

@@ -4,9 +4,9 @@ import { hashOf, withEntry } from '../../../../../src/node/store/kv/data/hash-ta
 import { NEVER, type Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import '../../../../seed.ts';
+import { propertiesOf } from '../../../../../src/core/assert.ts';
 import { Told } from './commands.ts';
 import { COLLIDING, seeded } from './data/keys.ts';
-import { propertiesOf } from '../../../../../src/core/assert.ts';
 
 const { machine, save, saveToFiles = save, load, size = () => 0 } = keyStore;
 const piecesOf = (store: Store, how = save): readonly unknown[] => JSON.parse(JSON.stringify([...how(store)]));

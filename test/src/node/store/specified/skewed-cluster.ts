@@ -1,6 +1,7 @@
 /** Three real servers of the store, whose clocks differ. The test decides when each operation of a Redis client reaches them. */
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, vi } from 'vitest';
+import { asGiven } from '../../../../../src/core/assert.ts';
 import type { Group } from '../../../../../src/node/server/group.ts';
 import { LogClock } from '../../../../../src/node/server/leader.ts';
 import type { Replicated } from '../../../../../src/node/server/state-machine.ts';
@@ -12,7 +13,6 @@ import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { NAMES, type TestCluster, threeServersOf } from '../../cluster.ts';
 import { command, RawClient } from '../resp/client.ts';
-import { asGiven } from '../../../../../src/core/assert.ts';
 
 export class SkewedCluster {
   private readonly cluster: TestCluster<StoreOp, KvResponse, Store>;
