@@ -3,16 +3,25 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { KeptProgram, withoutProperties } from '../../checker/index.ts';
-import { type AnyBinding, anyBinding, type BoundModel, type LockstepProgress, type SearchOptions, titleOf } from '../../runner/index.ts';
-import { bindingsIn, importBindings, loadSpec } from '../../runner/index-node.ts';
+import { KeptProgram, type Program, withoutProperties } from '../../checker/index.ts';
+import {
+  type AnyBinding,
+  anyBinding,
+  type BoundModel,
+  type LockstepProgress,
+  type LockstepResult,
+  type SearchOptions,
+  search,
+  searchWaiting,
+  stoppedResult,
+  titleOf,
+} from '../../runner/index.ts';
+import { bindingsIn, checkLive, importBindings, isLive, type LiveBinding, loadSpec } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import type { AnySubject, Bound, Catalogue } from '../catalogue.ts';
-import { conformOnce } from './conform-node.ts';
-import { type Finding, judge } from './judge.ts';
-import type { NamedFinding } from './report.ts';
-import type { ChildAnswer, ChildMessage, Job } from './run-node.ts';
+import { type Finding, findingOf, judge } from './judge.ts';
+import type { ChildAnswer, ChildMessage, Job, NamedFinding } from './run-node.ts';
 import { SWITCH } from './schemata.ts';
 import { Shadows, walkWithAll } from './shadows.ts';
 
@@ -126,4 +135,25 @@ export function mutantWorker(
       return { isReusable: isReusable(), failure: messageOf(error), fault: error instanceof Unloadable ? 'unloadable' : 'refused' };
     }
   };
+}
+
+/** Checks a generated mutant, or the original code. @throws TlaError */
+export async function conformOnce(kept: KeptProgram, binding: AnyBinding, root: string, options: SearchOptions): Promise<Finding> {
+  const result = await kept.run((program) =>
+    isLive(binding) ? conformLive(program, binding, root, options) : binding.open((typed) => search(program, typed, options)),
+  );
+  return findingOf(result);
+}
+
+/** Checks a live system, which includes the test of its key. @throws TlaError */
+export async function conformLive(program: Program, binding: LiveBinding, root: string, options: SearchOptions): Promise<LockstepResult> {
+  const { result } = await checkLive(program, binding, {
+    root,
+    detectsGrowth: true,
+    exportAs: undefined,
+    search: (started) => searchWaiting(program, started, options),
+    stopped: stoppedResult,
+    onProgress: () => options.onProgress?.({ states: 0, transitions: 0, depth: 0, seconds: 0, queue: 0 }),
+  });
+  return result;
 }

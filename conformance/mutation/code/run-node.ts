@@ -1,12 +1,12 @@
 /** Runs mutants in parallel. Each mutant gets its own copy of the modules. */
 
 import { availableParallelism } from 'node:os';
-import { INTERRUPTED } from '../../support/index.ts';
+import { INTERRUPTED, sumOf } from '../../support/index.ts';
 import { type CacheEntry, POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import type { Catalogue, Mutant, Story } from '../catalogue.ts';
-import { type MutantReport, MutationSetupError } from '../verdict.ts';
+import { type MutantReport, MutationSetupError, type SharedFinding } from '../verdict.ts';
 import type { MutantCache } from './cache-node.ts';
-import { type NamedFinding, reportOf } from './report.ts';
+import type { Finding } from './judge.ts';
 import type { Together } from './shadows.ts';
 import { type Copy, compileMutant, readSources, type Sources, writeCopy } from './sources-node.ts';
 
@@ -203,4 +203,32 @@ async function runJob(child: Child, job: Job, limits: ChildLimits, onProgress: (
   // A timer of an earlier mutant may have caused the crash, so a new process must confirm it.
   if (child.jobs > 1) return runJob(child, job, limits, onProgress);
   return { ...lost, fault: quiet === undefined ? undefined : 'crashed' };
+}
+
+/** A finding and the name of its model. */
+export interface NamedFinding extends Finding {
+  readonly model: string;
+  readonly shared?: SharedFinding;
+  readonly explorer?: string | undefined;
+}
+
+/** Combines the findings for one mutant. They must be in the order in which the models were checked. */
+export function reportOf(mutant: Mutant, findings: readonly NamedFinding[], seconds: number, failure: string | undefined): MutantReport {
+  const { id, title } = mutant;
+  const control = mutant.control === true;
+  const last = findings.at(-1);
+  const models = findings.map((f) => f.model);
+  const states = sumOf(findings, (f) => f.states);
+  const { depth, violation, shared, explorer } = last ?? {};
+  const common = { id, title, control, models, states, depth, violation, seconds, shared, explorer };
+  if (last?.verdict === 'killed') return { ...common, verdict: 'killed', by: last.by, message: last.message };
+  if (failure !== undefined || last?.verdict !== 'identical') {
+    const message = failure ?? last?.message ?? 'no model was checked';
+    return { ...common, verdict: 'incomplete', by: last?.by, message };
+  }
+  const unproved = findings.find((f) => f.unproved !== undefined)?.unproved;
+  if (control && unproved !== undefined) return { ...common, verdict: 'incomplete', by: undefined, message: unproved };
+  // Only a control counts as equivalent. Any other mutant without a difference is a survivor.
+  const verdict = control ? 'equivalent' : 'survived';
+  return { ...common, verdict, by: `lockstep: identical (${models.join(', ')})`, message: last.message };
 }

@@ -6,7 +6,7 @@ import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts'
 import { generatedText } from '../../../../conformance/cli/print/mutation.ts';
 import { changedLines } from '../../../../conformance/mutation/changes-node.ts';
 import type { GeneratedMutant } from '../../../../conformance/mutation/code/generate.ts';
-import { reportOf } from '../../../../conformance/mutation/code/report.ts';
+import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
 import { withReasons } from '../../../../conformance/mutation/code/select-node.ts';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
 import { aliveReport, generateAll, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';

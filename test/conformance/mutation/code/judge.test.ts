@@ -5,7 +5,7 @@ import { loadModel } from '../../../../conformance/checker/published.ts';
 import { anySubject, type Properties } from '../../../../conformance/mutation/catalogue.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';
-import { reportOf } from '../../../../conformance/mutation/code/report.ts';
+import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
 import { type MutantReport, overall } from '../../../../conformance/mutation/verdict.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 
