@@ -15,14 +15,9 @@ export {
 } from './code/select-node.ts';
 export { codeInputs, escapeIn } from './code/self-contained-node.ts';
 export {
-  type BindingName,
   type Compiler,
-  type ExportDeclaration,
-  type ImportDeclaration,
   importsOf,
   loadCompiler,
-  type Node,
-  type SourceFile,
   transpile,
 } from './code/sources-node.ts';
 export { type Asked, generateAll, survey } from './code/survey-node.ts';

@@ -1,5 +1,6 @@
 /** The verdicts on mutants of code and of specifications. */
 import { TlaError } from '../checker/index.ts';
+import { fingerprint } from '../support/index.ts';
 
 /** An error that prevents the run from starting. */
 export class MutationSetupError extends TlaError {
@@ -38,16 +39,16 @@ export interface MutantReport {
   readonly control: boolean;
   readonly verdict: 'killed' | 'survived' | 'equivalent' | 'incomplete';
   /** The evidence for the verdict. */
-  readonly by: string | undefined;
+  readonly by?: string | undefined;
   /** The number of steps from an initial state to the difference, or the number of levels explored if there is no difference. */
-  readonly depth: number | undefined;
+  readonly depth?: number | undefined;
   /** The models that were checked. The last one decided the verdict. */
   readonly models: readonly string[];
   /** The number of state pairs that were compared in all these models. */
   readonly states: number;
-  readonly violation: Violation | undefined;
+  readonly violation?: Violation | undefined;
   readonly seconds: number;
-  readonly message: string | undefined;
+  readonly message?: string | undefined;
   /** The link or command that opens the explorer at the difference. */
   readonly explorer?: string | undefined;
   /** The results for all generated mutants, if this run checked the schemata that contain them. */
@@ -60,6 +61,23 @@ export interface MutantReport {
   readonly unloadable?: true;
   /** Set if the verdict rests on a result from `--cache`. */
   readonly cached?: true | undefined;
+}
+
+/** The report of a mutant that no model has checked. */
+export function untriedReport(
+  mutant: { readonly id: string; readonly title: string; readonly control?: true },
+  message?: string,
+): MutantReport {
+  const { id, title, control = false } = mutant;
+  return { id, title, control, verdict: 'incomplete', models: [], states: 0, seconds: 0, message };
+}
+
+/** The hash in the id of a generated mutant. @param seen counts equal changes, so that each gets its own id */
+export function changeHash(seen: Map<string, number>, description: readonly string[]): string {
+  const what = description.join('\n');
+  const nth = seen.get(what) ?? 0;
+  seen.set(what, nth + 1);
+  return fingerprint(`${what}\n${nth}`);
 }
 
 /**

@@ -2,8 +2,10 @@
 
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
+import { catalogues, known } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
+import { type MutantReport, StaleMutant } from '../../mutation/index.ts';
 import {
   type Asked,
   codeInputs,
@@ -16,9 +18,13 @@ import {
   type Watcher,
 } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { isChild, selectModels, typedPath } from '../../runner/index-node.ts';
-import { shellLine } from '../../support/index-node.ts';
+import { hostedExplorer, isChild, modelsOf, selectModels, typedPath } from '../../runner/index-node.ts';
+import { counted } from '../../support/index.ts';
+import { inOrder, shellLine, withAbortSignal } from '../../support/index-node.ts';
 import { catalogueFor } from '../../workflows/index.ts';
+import { statusLine } from '../print/progress.ts';
+import type { Host, Io } from '../shared/host.ts';
+import type { beginShare } from '../shared/shards.ts';
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 
@@ -27,11 +33,81 @@ export function isBindingFile(argument: string): boolean {
   return /\.([cm]?[jt]s|json)$/.test(argument);
 }
 
-/** @throws StaleMutant, MutationSetupError, TlaError `usage` */
-export function runCode(cwd: string, kind: 'known' | 'generated', request: Request, watcher: Watcher): Promise<MutationResult> {
-  const { protocol = 'all' } = request;
-  if (isBindingFile(protocol)) return runBindingFile(cwd, protocol, request, watcher);
-  return kind === 'known' ? runCatalogued(request, JUDGE, watcher) : runGenerated(protocolTargets(request), request, JUDGE, watcher);
+export type CodeFlags = Omit<Request, 'catalogues' | 'known' | 'protocol'> & { readonly generated?: boolean };
+
+export type CodeResult = MutationResult & { readonly kind: 'known' | 'generated'; readonly isInterrupted?: boolean };
+
+/** The mutants of code or of a specification, ready to run. */
+export interface MutationJob<Result> {
+  readonly inputs: Parameters<typeof beginShare>[2];
+  /** `soFar` receives the result to print after a forced stop. `divided` is the list that the shards divide. */
+  run(soFar: (result: Result) => void): Promise<{ readonly result: Result; readonly divided: readonly unknown[] }>;
+}
+
+/** @throws TlaError `usage` */
+export function codeJob({ io }: Host, protocol: string, flags: CodeFlags): MutationJob<CodeResult> {
+  const { cwd } = io;
+  const kind = isBindingFile(protocol) || flags.generated === true ? 'generated' : 'known';
+  if (kind === 'known' && flags.since !== undefined) throw usageError('--since needs --generated or --specification');
+  // A wrong setting is reported now, because it would otherwise look like a failure of a mutant.
+  hostedExplorer(cwd);
+  const request = { ...flags, catalogues, known, protocol };
+  const judge = (watcher: Watcher): Promise<MutationResult> => {
+    if (isBindingFile(protocol)) return runBindingFile(cwd, protocol, request, watcher);
+    return kind === 'known' ? runCatalogued(request, JUDGE, watcher) : runGenerated(protocolTargets(request), request, JUDGE, watcher);
+  };
+  return {
+    async inputs(find) {
+      if (!isBindingFile(protocol)) return [];
+      const catalogue = await catalogueFor(protocol, cwd);
+      return [await find.readByCode(cwd, protocol), ...find.readByBindings(cwd, catalogue, modelsOf(catalogue))];
+    },
+    async run(soFar) {
+      const result = await withProgress(io, judge, (reports) => soFar({ kind, reports, generated: [], places: [] }));
+      return { result: { ...result, kind, isInterrupted: io.interrupted() }, divided: result.selected ?? [] };
+    },
+  };
+}
+
+export function mergedCode(shards: readonly [CodeResult, ...CodeResult[]]): CodeResult {
+  return {
+    ...shards[0],
+    reports: inOrder(shards.map(({ reports }) => reports)),
+    generated: shards.flatMap(({ generated }) => generated),
+    places: shards.flatMap(({ places }) => places),
+    isInterrupted: shards.some(({ isInterrupted }) => isInterrupted),
+  };
+}
+
+async function withProgress<T>(io: Io, judge: (watcher: Watcher) => Promise<T>, soFar: (reports: MutantReport[]) => void): Promise<T> {
+  const reports: MutantReport[] = [];
+  let total = 0;
+  let activity = 'compiling';
+  soFar(reports);
+  const line = statusLine(io, (left) =>
+    total === 0 ? [activity] : [`${reports.length} of ${counted(total, 'mutant')}`, ...left(reports.length / total), activity],
+  );
+  const watcher: Omit<Watcher, 'signal'> = {
+    onSelected(count) {
+      total = count;
+    },
+    onProgress(text) {
+      activity = text;
+      line.update();
+    },
+    onReport(report) {
+      reports.push(report);
+      line.show();
+      soFar(reports);
+    },
+  };
+  try {
+    return await withAbortSignal(io.interrupted, (signal) => judge({ ...watcher, signal }));
+  } catch (error) {
+    throw error instanceof StaleMutant ? usageError(error.message) : error;
+  } finally {
+    line.end();
+  }
 }
 
 async function runBindingFile(cwd: string, path: string, request: Request, watcher: Watcher): Promise<MutationResult> {

@@ -5,21 +5,18 @@ import { Option } from 'commander';
 import { catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
-import { KINDS, type Kind, type MutationVerdict, overall, scoreOf } from '../../mutation/index.ts';
+import { KINDS, type Kind } from '../../mutation/index.ts';
 import { cataloguesOf, type ModelSetup, mutateSpecification, type SpecRequest, type SpecResult } from '../../mutation/index-node.ts';
 import { type Parts, refuseMisspelledOverrides } from '../../runner/index.ts';
 import { entriesOf, findModel, manifestOf, modelsOf, packageRoot, pathsOf, selectModels, typedPath } from '../../runner/index-node.ts';
 import { counted, stopwatch } from '../../support/index.ts';
-import { foundIn, inOrder, isFile, type Shares, shellLine } from '../../support/index-node.ts';
+import { inOrder, isFile } from '../../support/index-node.ts';
 import { catalogueFor } from '../../workflows/index.ts';
-import { pageStyle } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
-import { type SpecRun, specDocument, specReport, specText } from '../print/spec-mutation.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import type { Host } from '../shared/host.ts';
 import { libraryOption, nameList, operatorName, positiveInteger, repeated } from '../shared/options.ts';
 import { seedOption } from '../shared/seed.ts';
-import { beginShare, reportEmptyShare } from '../shared/shards.ts';
-import { isBindingFile } from './mutate-code.ts';
+import { isBindingFile, type MutationJob } from './mutate-code.ts';
 
 export interface SpecFlags extends Parts, Omit<SpecRequest, 'models'> {
   readonly config?: readonly string[];
@@ -29,10 +26,7 @@ export interface SpecFlags extends Parts, Omit<SpecRequest, 'models'> {
   readonly allowIo?: boolean;
   readonly skipJava?: boolean;
   readonly seed?: number;
-  readonly minScore?: number;
   readonly wholeStates?: boolean;
-  readonly json?: boolean;
-  readonly generated?: boolean;
 }
 
 /** The options of `mutate` that apply only to specifications. */
@@ -77,85 +71,51 @@ export function isSpecification(cwd: string, argument: string): boolean {
   return /\.tla$/i.test(argument) || (!isProtocol && isFile(cwd, `${argument}.tla`));
 }
 
-/** The result of a run, or of one shard of it. */
-interface Found extends SpecResult {
-  readonly kind: 'specification';
-  readonly seconds: number;
-  readonly minScore: number | undefined;
-}
+export type SpecificationResult = SpecResult & { readonly kind: 'specification' };
 
-type Style = Pick<SpecFlags, 'json' | 'wholeStates'>;
-
-/** @param argument a specification, a file with bindings, or one of Lockstep's protocols @returns the exit code */
-export async function mutateSpecificationOf(host: Host, argument: string, flags: SpecFlags): Promise<number> {
+/** @param argument a specification, a file with bindings, or one of Lockstep's protocols */
+export async function specificationJob(host: Host, argument: string, flags: SpecFlags): Promise<MutationJob<SpecificationResult>> {
   const { io } = host;
-  if (flags.generated === true) throw usageError('--generated applies only to code');
   const elapsed = stopwatch();
   const { files, defaults } = await subjectOf(io.cwd, argument, flags);
   const models: ModelSetup[] = [];
   for (const one of files) models.push(await setupOf(host, one, flags));
-  const keepShare = await beginShare(host, flags.shard, (find) => {
-    const read = find.readByModels(io.cwd, files, flags.library);
-    return [read, { files: read.files.map((file) => file.replace(/\.tla$/, '.survivors.json')), unknown: [] }];
-  });
-  const foundOf = (result: SpecResult): Found => ({ ...result, kind: 'specification', seconds: elapsed(), minScore: flags.minScore });
-  let latest: { readonly activity: string; readonly soFar: () => SpecResult } | undefined;
-  const line = statusLine(io, (left) => {
-    const reports = latest?.soFar().reports ?? [];
-    const decided = reports.filter(({ verdict }) => verdict !== 'incomplete').length;
-    if (reports.length === 0) return [latest?.activity ?? 'loading'];
-    return decided < reports.length
-      ? [`${decided} of ${counted(reports.length, 'mutant')} decided`, ...left(decided / reports.length)]
-      : ['all mutants are decided', 'filling in the table'];
-  });
-  const onProgress = (activity: string, soFar: () => SpecResult): void => {
-    // The check of the original blocks this thread, so the output for a forced stop has to be ready in advance.
-    if (latest === undefined)
-      io.lastWords({ stdout: textOf(host, runOf(host, foundOf(soFar())), flags), stderr: '', exitCode: EXIT.incomplete });
-    latest = { activity, soFar };
-    line.update();
+  return {
+    inputs(find) {
+      const read = find.readByModels(io.cwd, files, flags.library);
+      return [read, { files: read.files.map((file) => file.replace(/\.tla$/, '.survivors.json')), unknown: [] }];
+    },
+    async run(setLastWords) {
+      let latest: { readonly activity: string; readonly soFar: () => SpecResult } | undefined;
+      const line = statusLine(io, (left) => {
+        const reports = latest?.soFar().reports ?? [];
+        const decided = reports.filter(({ verdict }) => verdict !== 'incomplete').length;
+        if (reports.length === 0) return [latest?.activity ?? 'loading'];
+        return decided < reports.length
+          ? [`${decided} of ${counted(reports.length, 'mutant')} decided`, ...left(decided / reports.length)]
+          : ['all mutants are decided', 'filling in the table'];
+      });
+      const onProgress = (activity: string, soFar: () => SpecResult): void => {
+        // The check of the original blocks this thread, so the output for a forced stop has to be ready in advance.
+        if (latest === undefined) setLastWords({ ...soFar(), kind: 'specification' });
+        latest = { activity, soFar };
+        line.update();
+      };
+      const watcher = { elapsed, interrupted: () => io.interrupted(), onProgress };
+      const result = await mutateSpecification({ ...defaults, ...flags, models }, watcher).finally(() => line.end());
+      return { result: { ...result, kind: 'specification' }, divided: [models.map(({ name }) => name), result.selected] };
+    },
   };
-  const watcher = { elapsed, interrupted: () => io.interrupted(), onProgress };
-  const found = foundOf(await mutateSpecification({ ...defaults, ...flags, models }, watcher).finally(() => line.end()));
-  keepShare(found, { of: 'mutants', items: [models.map(({ name }) => name), found.selected] });
-  if (flags.shard !== undefined && found.reports.length === 0 && found.stop === undefined) return reportEmptyShare(host, flags.shard);
-  return print(host, found, flags);
 }
 
-/** Prints the shards as one run. */
-export function mergeSpecMutation(host: Host, shares: Shares, style: Style): number {
-  const all = foundIn<Found>(shares);
-  const stops = all.flatMap(({ stop }) => stop ?? []);
-  const whole: Found = {
-    ...all[0],
-    mutants: inOrder(all.map(({ mutants }) => mutants)),
-    reports: inOrder(all.map(({ reports }) => reports)),
+export function mergedSpecification(shards: readonly [SpecificationResult, ...SpecificationResult[]]): SpecificationResult {
+  const stops = shards.flatMap(({ stop }) => stop ?? []);
+  return {
+    ...shards[0],
+    mutants: inOrder(shards.map(({ mutants }) => mutants)),
+    reports: inOrder(shards.map(({ reports }) => reports)),
     stop: stops.find(({ k }) => k === 'interrupted') ?? stops[0],
-    seconds: Math.max(...all.map(({ seconds }) => seconds)),
   };
-  return print(host, whole, { ...style, wholeStates: host.argv.includes('--whole-states') });
-}
-
-function verdictOf({ reports, minScore, stop }: Found): MutationVerdict {
-  const score = scoreOf(reports);
-  if (score === undefined || stop?.k === 'interrupted') return 'incomplete';
-  if (minScore === undefined) return overall(reports);
-  return score >= minScore ? 'ok' : 'survived';
-}
-
-function runOf({ argv }: Host, found: Found): SpecRun {
-  return { ...found, verdict: verdictOf(found), command: shellLine(argv) };
-}
-
-function textOf({ io }: Host, run: SpecRun, { json, wholeStates = false }: Style): string {
-  return json === true ? `${JSON.stringify(specDocument(run))}\n` : specText(run, { ...pageStyle(io), wholeStates });
-}
-
-function print(host: Host, found: Found, style: Style): number {
-  const run = runOf(host, found);
-  host.io.out(textOf(host, run, style));
-  host.report(specReport(run));
-  return run.verdict === 'ok' ? EXIT.ok : run.verdict === 'survived' ? EXIT.survived : EXIT.incomplete;
 }
 
 /** The paths of a model, as the user would type them. */
@@ -189,12 +149,7 @@ async function subjectOf(cwd: string, argument: string, { config, model }: SpecF
     return { files: (config ?? [undefined]).map((one) => ({ spec: argument, config: one })) };
   }
   if (config !== undefined) throw usageError('--config needs a specification; for a binding, use --model');
-  if (!isBindingFile(argument))
-    return protocolSubject(
-      cwd,
-      cataloguesOf({ catalogues, protocol: argument }).map(({ spec }) => spec),
-      model,
-    );
+  if (!isBindingFile(argument)) return protocolSubject(cwd, argument, model);
   const catalogue = await catalogueFor(argument, cwd);
   const usual = modelsOf(catalogue).filter((one) => one.model.size === 'small' || one.model.size === 'default');
   const selected = model === undefined && usual.length > 0 ? usual : selectModels(catalogue, model, false);
@@ -202,7 +157,8 @@ async function subjectOf(cwd: string, argument: string, { config, model }: SpecF
 }
 
 /** A protocol stands for the small models in its manifest, and for the guards of the modules that its bindings use. */
-function protocolSubject(cwd: string, specs: readonly string[], name: string | undefined): Subject {
+function protocolSubject(cwd: string, protocol: string, name: string | undefined): Subject {
+  const specs = cataloguesOf({ catalogues, protocol }).map(({ spec }) => spec);
   const moduleOf = (path: string): string => basename(path, '.tla').replace(/^MC|Bug$/g, '');
   const modules = [...new Set(specs.map(moduleOf))];
   const correct = [...new Set(specs.map((spec) => join(packageRoot(), spec, '..')))].flatMap((folder) =>

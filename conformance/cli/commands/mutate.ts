@@ -1,31 +1,31 @@
 /** `lockstep mutate` checks that the lockstep check catches bugs planted in the code, and that a specification's properties notice changes to it. */
 
 import type { Command } from 'commander';
-import { catalogues, known } from '../../bindings/index.ts';
+import { catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
-import { type MutantReport, type MutationVerdict, overall, StaleMutant, scoreOf } from '../../mutation/index.ts';
-import type { MutationResult, Request, Watcher } from '../../mutation/index-node.ts';
-import { BINDING_FILES, bindingFileIn, hostedExplorer, isInLockstep, modelsOf } from '../../runner/index-node.ts';
+import { type MutationVerdict, overall, scoreOf } from '../../mutation/index.ts';
+import { BINDING_FILES, bindingFileIn, isInLockstep, type Report } from '../../runner/index-node.ts';
 import { counted, stopwatch } from '../../support/index.ts';
-import { foundIn, inOrder, lockstepCommand, type Shares, shellLine, withAbortSignal } from '../../support/index-node.ts';
-import { catalogueFor } from '../../workflows/index.ts';
+import { foundIn, lockstepCommand, type Shares, shellLine } from '../../support/index-node.ts';
 import { pageStyle } from '../print/layout.ts';
-import { generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
-import { statusLine } from '../print/progress.ts';
+import { generatedDocument, generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
+import { specDocument, specReport, specText } from '../print/spec-mutation.ts';
 import { cacheOption, withCache } from '../shared/cache.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption, percentage, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { beginShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
-import { isBindingFile, runCode } from './mutate-code.ts';
-import { isSpecification, mergeSpecMutation, mutateSpecificationOf, type SpecFlags, specificationOptions } from './mutate-specification.ts';
+import { type CodeFlags, type CodeResult, codeJob, mergedCode } from './mutate-code.ts';
+import {
+  isSpecification,
+  mergedSpecification,
+  type SpecFlags,
+  type SpecificationResult,
+  specificationJob,
+  specificationOptions,
+} from './mutate-specification.ts';
 
-interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol' | 'cache'> {
-  readonly generated?: boolean;
-  readonly specification?: boolean;
-  readonly minScore?: number;
-  readonly json?: boolean;
-}
+type MutateFlags = CodeFlags & SpecFlags & JsonFlag & { readonly specification?: boolean; readonly minScore?: number };
 
 export function registerMutate(program: Command, host: Host): void {
   const forSpecifications = specificationOptions();
@@ -62,23 +62,18 @@ export function registerMutate(program: Command, host: Host): void {
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(
-      async (
-        subject: string | undefined,
-        { cache: folder, ...flags }: Omit<MutateFlags & SpecFlags, 'cache'> & { readonly cache?: string },
-      ) => {
-        const target = subject ?? defaultTarget(host.io.cwd, flags);
-        if (flags.specification === true && flags.generated === true)
-          throw usageError('--generated and --specification cannot be used together');
-        if (flags.trustKnown === true && flags.generated !== true) throw usageError('--trust-known needs --generated');
-        if (flags.specification === true || isSpecification(host.io.cwd, target))
-          return host.exit(await withCache(host.io, folder, (cache) => mutateSpecificationOf(host, target, { ...flags, cache })));
-        const misplaced = forSpecifications.find((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
-        if (misplaced !== undefined)
-          throw usageError(`${misplaced.long} applies only to a specification: name one, or add --specification`);
-        host.exit(await withCache(host.io, folder, (cache) => mutateCode(host, target, flags, cache)));
-      },
-    );
+    .action(async (subject: string | undefined, flags: Omit<MutateFlags, 'cache'> & { readonly cache?: string }) => {
+      const target = subject ?? defaultTarget(host.io.cwd, flags.only);
+      if (flags.specification === true && flags.generated === true)
+        throw usageError('--generated and --specification cannot be used together');
+      if (flags.trustKnown === true && flags.generated !== true) throw usageError('--trust-known needs --generated');
+      const specification = flags.specification === true || isSpecification(host.io.cwd, target);
+      if (specification && flags.generated === true) throw usageError('--generated applies only to code');
+      const misplaced = forSpecifications.find((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
+      if (!specification && misplaced !== undefined)
+        throw usageError(`${misplaced.long} applies only to a specification: name one, or add --specification`);
+      host.exit(await withCache(host.io, flags.cache, (cache) => mutate(host, target, { ...flags, specification, cache })));
+    });
   for (const option of forSpecifications) command.addOption(option);
 }
 
@@ -97,22 +92,10 @@ const CODES: Readonly<Record<MutationVerdict, number>> = {
 };
 
 /** The result of a run, or of one shard of it. */
-interface Found extends MutationResult {
-  readonly kind: 'known' | 'generated';
-  readonly seconds: number;
-  readonly minScore?: number | undefined;
-  readonly isInterrupted?: boolean;
-}
-
-/** The kind of mutants that the options select. @throws TlaError `usage` */
-function kindOf({ generated, since }: MutateFlags, isFile: boolean): Found['kind'] {
-  if (isFile) return 'generated';
-  if (since !== undefined && generated !== true) throw usageError('--since needs --generated or --specification');
-  return generated === true ? 'generated' : 'known';
-}
+type Found = (CodeResult | SpecificationResult) & { readonly seconds: number; readonly minScore: number | undefined };
 
 /** In a user's project the default is never Lockstep's own code, because its verdict could be mistaken for the project's. @throws TlaError `usage` */
-function defaultTarget(cwd: string, { only }: MutateFlags): string {
+function defaultTarget(cwd: string, only: MutateFlags['only']): string {
   const file = bindingFileIn(cwd);
   if (file !== undefined) return `./${file}`;
   // Without a binding, the ids of --only can only name Lockstep's own mutants.
@@ -122,93 +105,69 @@ function defaultTarget(cwd: string, { only }: MutateFlags): string {
   );
 }
 
-async function mutateCode(host: Host, protocol: string, flags: MutateFlags, cache: Request['cache']): Promise<number> {
-  const kind = kindOf(flags, isBindingFile(protocol));
-  // A wrong setting is reported now, because it would otherwise look like a failure of a mutant.
-  hostedExplorer(host.io.cwd);
-  const { cwd } = host.io;
-  const keepShare = await beginShare(host, flags.shard, async (find) => {
-    if (!isBindingFile(protocol)) return [];
-    const catalogue = await catalogueFor(protocol, cwd);
-    return [await find.readByCode(cwd, protocol), ...find.readByBindings(cwd, catalogue, modelsOf(catalogue))];
+async function mutate(host: Host, target: string, flags: MutateFlags): Promise<number> {
+  const { shard, minScore } = flags;
+  const elapsed = stopwatch();
+  const job = flags.specification === true ? await specificationJob(host, target, flags) : codeJob(host, target, flags);
+  const keepShare = await beginShare(host, shard, job.inputs);
+  const { result, divided } = await job.run((soFar: CodeResult | SpecificationResult) => {
+    const { text } = outputOf(host, { ...soFar, seconds: elapsed(), minScore: undefined }, flags, 'incomplete');
+    host.io.lastWords({ stdout: text, stderr: '', exitCode: EXIT.incomplete });
   });
-  const result = await run(host, kind, { ...flags, catalogues, known, protocol, cache }, flags);
-  const found: Found = { ...result, minScore: flags.minScore, isInterrupted: host.io.interrupted() };
-  keepShare(found, { of: 'mutants', items: found.selected ?? [] });
-  if (flags.shard !== undefined && found.reports.length === 0 && !host.io.interrupted()) return reportEmptyShare(host, flags.shard);
-  return printResult(host, found, flags);
+  const found = { ...result, seconds: elapsed(), minScore };
+  keepShare(found, { of: 'mutants', items: divided });
+  if (shard !== undefined && found.reports.length === 0 && !isInterrupted(found)) return reportEmptyShare(host, shard);
+  return print(host, found, flags);
 }
 
 /** Prints the shards as one run. */
 export function mergeMutation(host: Host, shares: Shares, flags: JsonFlag): number {
-  if (foundIn<{ readonly kind: string }>(shares)[0]?.kind === 'specification') return mergeSpecMutation(host, shares, flags);
-  const found = foundIn<Found>(shares);
-  const whole: Found = {
-    ...found[0],
-    reports: inOrder(found.map(({ reports }) => reports)),
-    generated: found.flatMap(({ generated }) => generated),
-    places: found.flatMap(({ places }) => places),
-    seconds: Math.max(...found.map(({ seconds }) => seconds)),
-    isInterrupted: found.some(({ isInterrupted }) => isInterrupted),
-  };
-  return printResult(host, whole, flags);
+  const all = foundIn<Found>(shares);
+  const whole = all[0].kind === 'specification' ? mergedSpecification(foundIn(shares)) : mergedCode(foundIn(shares));
+  const found = { ...whole, minScore: all[0].minScore, seconds: Math.max(...all.map(({ seconds }) => seconds)) };
+  return print(host, found, { ...flags, wholeStates: host.argv.includes('--whole-states') });
 }
 
-function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { json }: JsonFlag): string {
-  const { kind, reports, generated, seconds, minScore } = found;
-  const options = { ...pageStyle(io), seconds, command: shellLine(argv), json: json === true, minScore };
-  if (kind === 'generated') return generatedText(verdict, reports, generated, { ...options, notes: found.notes });
-  if (json === true) return `${JSON.stringify(mutationDocument(verdict, reports, options))}\n`;
-  return mutationText(verdict, reports, options);
+function isInterrupted(found: Found): boolean {
+  return found.kind === 'specification' ? found.stop?.k === 'interrupted' : found.isInterrupted === true;
+}
+
+/** The verdict that decides the exit code. */
+function verdictOf(found: Found): MutationVerdict {
+  const reports = found.reports.filter((r) => r.unloadable !== true);
+  const verdict = overall(reports);
+  if (verdict === 'false-alarm' || (found.kind !== 'specification' && found.minScore === undefined)) return verdict;
+  const score = scoreOf(reports);
+  if (score === undefined || isInterrupted(found)) return 'incomplete';
+  if (found.minScore === undefined) return verdict;
+  return score >= found.minScore ? 'ok' : 'survived';
+}
+
+type Style = Pick<MutateFlags, 'json' | 'wholeStates'>;
+
+/** @param forced replaces the verdict of the mutants */
+function outputOf({ io, argv }: Host, found: Found, flags: Style, forced?: MutationVerdict): { readonly text: string; report(): Report } {
+  const style = { ...pageStyle(io), wholeStates: flags.wholeStates === true };
+  const command = shellLine(argv);
+  const shown = <Run>(run: Run, asJson: (run: Run) => object, asText: (run: Run, page: typeof style) => string): string =>
+    flags.json === true ? `${JSON.stringify(asJson(run))}\n` : asText(run, style);
+  if (found.kind === 'specification') {
+    const run = { ...found, command, verdict: forced ?? verdictOf(found) };
+    return { text: shown(run, specDocument, specText), report: () => specReport(run) };
+  }
+  const programs = found.reports.filter((r) => r.unloadable !== true);
+  // A bug of a catalogue is listed even if it does not load.
+  const reports = found.kind === 'known' ? found.reports : programs;
+  // The printed verdict on code ignores --min-score, which has a line of its own.
+  const run = { ...found, command, reports, noProgram: found.reports.length - reports.length, verdict: forced ?? overall(programs) };
+  const text = found.kind === 'known' ? shown(run, mutationDocument, mutationText) : shown(run, generatedDocument, generatedText);
+  return { text, report: () => mutationReport({ ...run, reports: programs }) };
 }
 
 /** Prints the result, and returns the exit code. */
-function printResult(host: Host, found: Found, style: JsonFlag): number {
-  const programs = found.reports.filter((r) => r.unloadable !== true);
-  const verdict = overall(programs);
-  const places = new Map(found.places);
-  host.io.out(textOf(host, verdict, found, style));
-  host.report(mutationReport(verdict, programs, shellLine(host.argv), (id) => places.get(id)));
-  if (found.minScore === undefined || verdict === 'false-alarm') return CODES[verdict];
-  const score = scoreOf(programs);
-  if (score === undefined || found.isInterrupted === true) return EXIT.incomplete;
-  return score >= found.minScore ? EXIT.ok : EXIT.survived;
-}
-
-/** Runs the mutants, and shows the progress. */
-async function run(host: Host, kind: Found['kind'], request: Request, style: JsonFlag): Promise<Found> {
-  const { io } = host;
-  const seconds = stopwatch();
-  const reports: MutantReport[] = [];
-  let [total, activity] = [0, 'compiling'];
-  const setLastWords = (): void => {
-    const soFar = { kind, reports, generated: [], places: [], seconds: seconds() };
-    io.lastWords({ stdout: textOf(host, 'incomplete', soFar, style), stderr: '', exitCode: EXIT.incomplete });
-  };
-  setLastWords();
-  const line = statusLine(io, (left) =>
-    total === 0 ? [activity] : [`${reports.length} of ${counted(total, 'mutant')}`, ...left(reports.length / total), activity],
-  );
-  const watcher: Omit<Watcher, 'signal'> = {
-    onSelected(count) {
-      total = count;
-    },
-    onProgress(text) {
-      activity = text;
-      line.update();
-    },
-    onReport(report) {
-      reports.push(report);
-      line.show();
-      setLastWords();
-    },
-  };
-  try {
-    const result = await withAbortSignal(io.interrupted, (signal) => runCode(io.cwd, kind, request, { ...watcher, signal }));
-    return { ...result, kind, seconds: seconds() };
-  } catch (error) {
-    throw error instanceof StaleMutant ? usageError(error.message) : error;
-  } finally {
-    line.end();
-  }
+function print(host: Host, found: Found, style: Style): number {
+  const { text, report } = outputOf(host, found, style);
+  host.io.out(text);
+  host.report(report());
+  return CODES[verdictOf(found)];
 }

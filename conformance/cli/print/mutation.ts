@@ -1,59 +1,50 @@
 /** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
 
-import { type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/index.ts';
+import { type MutantReport, type MutationVerdict, overall, scoreOf } from '../../mutation/index.ts';
 import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
-import {
-  type Colors,
-  cachedText,
-  type Finding,
-  NO_EXHIBITS,
-  type Place,
-  problemFinding,
-  type Report,
-  seeText,
-} from '../../runner/index-node.ts';
-import { counted, duration, groupBy, INTERRUPTED, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
+import { type Colors, cachedText, type Finding, NO_EXHIBITS, problemFinding, type Report, seeText } from '../../runner/index-node.ts';
+import { alignColumns, counted, duration, groupBy, INTERRUPTED, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
 import { type PageStyle, paragraph } from './layout.ts';
 
-/** The JSON document. @param extra returns further fields for a mutant */
-export function mutationDocument(
-  verdict: MutationVerdict,
-  reports: readonly MutantReport[],
-  { seconds, command, minScore }: Pick<MutationTextOptions, 'seconds' | 'command' | 'minScore'>,
-  extra: (id: string) => object | undefined = () => undefined,
-): object {
-  const mutants = reports.map((r) => {
-    const { id, title, control, by = null, depth = null, models, states, violation = null, message = null, reason, explorer } = r;
-    const outcome = { verdict: r.verdict, by, depth, models, states, violation, seconds: roundSeconds(r.seconds), message };
-    return { id, title, control, ...outcome, reason, explorer, cached: r.cached, ...extra(id) };
-  });
+/** What the printers need besides the mutants, for code and for specifications. */
+export interface Judged {
+  readonly verdict: MutationVerdict;
+  readonly minScore?: number | undefined;
+  readonly seconds: number;
+  readonly command: string;
+}
+
+/** A run on code. Its reports leave out the generated mutants that cannot be loaded, which `noProgram` counts. */
+export interface CodeRun extends MutationResult, Judged {
+  readonly noProgram: number;
+}
+
+/** The JSON fields that all kinds of mutants have. */
+export function mutantDocument(report: MutantReport): object {
+  const { id, title, control, verdict, by = null, depth = null, models, states, violation = null, message = null } = report;
+  const outcome = { verdict, by, depth, models, states, violation, seconds: roundSeconds(report.seconds), message };
+  return { id, title, control, ...outcome, reason: report.reason, explorer: report.explorer, cached: report.cached };
+}
+
+export function mutationDocument({ verdict, reports, seconds, command, minScore }: CodeRun): object {
+  const mutants = reports.map(mutantDocument);
   return { verdict, mutants, score: scoreOf(reports) ?? null, minScore, seconds: roundSeconds(seconds), command };
 }
 
 /** The last lines: the score if one is required, the command that repeats the run, and the claim. */
-function closing(claimed: string, reports: readonly MutantReport[], options: MutationTextOptions): readonly string[] {
-  const { command, seconds, reading, minScore } = options;
+function closing(claimed: string, { reports, command, seconds, minScore }: CodeRun, { reading }: PageStyle): readonly string[] {
   const score = scoreOf(reports);
-  const required =
-    score === undefined || minScore === undefined
-      ? []
-      : [`Score: ${score}%, which ${score >= minScore ? 'reaches' : 'is below'} the required ${minScore}%.`];
-  return [...required, `Repeat: ${command}`, paragraph(`${claimed}${cachedText(reports, 'mutant')} (${duration(seconds)})`, reading)];
-}
-
-interface MutationTextOptions extends PageStyle {
-  readonly seconds: number;
-  readonly command: string;
-  readonly minScore?: number | undefined;
+  const lines = [`Repeat: ${command}`, paragraph(`${claimed}${cachedText(reports, 'mutant')} (${duration(seconds)})`, reading)];
+  if (score === undefined || minScore === undefined) return lines;
+  return [`Score: ${score}%, which ${score >= minScore ? 'reaches' : 'is below'} the required ${minScore}%.`, ...lines];
 }
 
 /** The text report: a table, remarks on unexpected verdicts, and the claim. */
-export function mutationText(verdict: MutationVerdict, reports: readonly MutantReport[], options: MutationTextOptions): string {
-  const { colors, columns } = options;
-  const [head = '', ...rows] = mutationTable(reports, columns);
-  const table = [colors.bold(head), ...rows.map((row, i) => paint(reports[i], colors)(row))];
+export function mutationText(run: CodeRun, style: PageStyle): string {
+  const { reports } = run;
+  const table = paintedTable(mutationTable(reports, style.columns), reports, style.colors);
   const words = reports.flatMap((r) => [...remark(r), ...(remark(r).length === 0 ? [] : seeText(r.explorer))]);
-  return joinBlocks([table, words, closing(claim(verdict, reports), reports, options)]);
+  return joinBlocks([table, words, closing(claim(run), run, style)]);
 }
 
 /** The header, and a row for each mutant. On a narrow terminal, the last two columns move below the bug's title. */
@@ -65,16 +56,11 @@ function mutationTable(reports: readonly MutantReport[], columns: number): reado
     `${r.verdict}${r.cached ? ' (cached)' : ''}`,
     r.depth === undefined ? '' : String(r.depth),
     r.by ?? '',
-    violationText(r),
+    r.violation === undefined ? '' : `${r.violation.property} after ${counted(r.violation.depth, 'step')}`,
   ]);
   const widths = head.map((h, column) => Math.max(h.length, ...rows.map((row) => row[column]?.length ?? 0)));
-  const line = (cells: readonly string[], room: readonly number[]): string =>
-    cells
-      .map((cell, column) => cell.padEnd(room[column] ?? 0))
-      .join('  ')
-      .trimEnd();
   const total = widths.reduce((sum, width) => sum + width + 2, -2);
-  if (total <= columns) return [head, ...rows].map((row) => line(row, widths));
+  if (total <= columns) return alignColumns([head, ...rows], () => false);
   const [first = 0, title = 0, verdict = 0, depth = 0] = widths;
   const bug = Math.min(title, Math.max(20, columns - first - verdict - depth - 6));
   const indent = ' '.repeat(first + 2);
@@ -82,21 +68,19 @@ function mutationTable(reports: readonly MutantReport[], columns: number): reado
     const [shown = '', ...rest] = paragraph(what, bug).split('\n');
     const more = i === 0 ? '' : [by, then === '' ? '' : `then breaks ${then}`].filter((part) => part !== '').join('; ');
     const below = more === '' ? [] : paragraph(more, Math.max(20, columns - indent.length)).split('\n');
-    return [line([id, shown, outcome, steps], [first, bug, verdict, depth]), ...[...rest, ...below].map((text) => indent + text)].join(
-      '\n',
-    );
+    const line = `${id.padEnd(first)}  ${shown.padEnd(bug)}  ${outcome.padEnd(verdict)}  ${steps}`.trimEnd();
+    return [line, ...rest, ...below].join(`\n${indent}`);
   });
 }
 
-function violationText(r: MutantReport): string {
-  return r.violation === undefined ? '' : `${r.violation.property} after ${counted(r.violation.depth, 'step')}`;
-}
-
-function paint(report: MutantReport | undefined, colors: Colors): (text: string) => string {
-  if (report === undefined) return (text) => text;
-  const { verdict, control } = report;
-  if (verdict === 'incomplete') return colors.yellow;
-  return verdict === 'survived' || (verdict === 'killed' && control) ? colors.red : (text) => text;
+/** Colours a header, and the row of each mutant whose verdict is unexpected. */
+export function paintedTable([head = '', ...rows]: readonly string[], reports: readonly MutantReport[], colors: Colors): readonly string[] {
+  const painted = reports.map((report, i) => {
+    const row = rows[i] ?? '';
+    if (report.verdict === 'incomplete') return colors.yellow(row);
+    return overall([report]) === 'ok' ? row : colors.red(row);
+  });
+  return [colors.bold(head), ...painted];
 }
 
 /** The remark on a mutant whose verdict is unexpected. */
@@ -115,7 +99,7 @@ function summaryOf(reports: readonly MutantReport[]): { readonly models: string;
   return { models, rest };
 }
 
-function claim(verdict: MutationVerdict, reports: readonly MutantReport[]): string {
+function claim({ verdict, reports }: CodeRun): string {
   const { models, rest } = summaryOf(reports);
   switch (verdict) {
     case 'ok':
@@ -131,40 +115,35 @@ function claim(verdict: MutationVerdict, reports: readonly MutantReport[]): stri
   }
 }
 
-export function generatedText(
-  verdict: MutationVerdict,
-  all: readonly MutantReport[],
-  selections: MutationResult['generated'],
-  options: MutationTextOptions & { readonly json: boolean; readonly notes?: MutationResult['notes'] },
-): string {
-  const mutants = new Map(selections.flatMap((s) => s.all).map((m) => [m.id, m]));
-  const reports = all.filter((r) => r.unloadable !== true);
-  const { notes = [] } = options;
-  const leftOut = {
-    noProgram: all.length - reports.length,
-    notRun: functionsOf(selections.flatMap((s) => s.elsewhere)),
-  };
-  if (options.json) {
-    const document = mutationDocument(verdict, reports, options, (id) => {
-      const { file, line, before, after, why } = mutants.get(id) ?? {};
-      return { file, line, before, after, why };
-    });
-    const listedButKilled = reports.filter((r) => r.verdict === 'killed' && (r.control || r.reason !== undefined)).map((r) => r.id);
-    return `${JSON.stringify({ ...document, leftOut, listedButKilled, notes })}\n`;
-  }
+function generatedById({ generated }: CodeRun): ReadonlyMap<string, GeneratedMutant> {
+  return new Map(generated.flatMap(({ all }) => all).map((mutant) => [mutant.id, mutant]));
+}
+
+export function generatedDocument(run: CodeRun): object {
+  const { reports, noProgram, notes = [] } = run;
+  const byId = generatedById(run);
+  const mutants = reports.map((report) => {
+    const { file, line, before, after, why } = byId.get(report.id) ?? {};
+    return { ...mutantDocument(report), file, line, before, after, why };
+  });
+  const listedButKilled = reports.filter((r) => r.verdict === 'killed' && (r.control || r.reason !== undefined)).map((r) => r.id);
+  return { ...mutationDocument(run), mutants, leftOut: { noProgram, notRun: functionsNotRun(run) }, listedButKilled, notes };
+}
+
+export function generatedText(run: CodeRun, style: PageStyle): string {
+  const byId = generatedById(run);
   // The claim counts the mutants that an interruption has left undecided.
-  const remarks = reports
-    .filter((r) => r.message !== INTERRUPTED)
-    .flatMap((report) => generatedRemark(report, mutants.get(report.id), options.colors));
-  return joinBlocks([remarks, leftOutText(leftOut), notes, closing(generatedClaim(verdict, reports), reports, options)]);
+  const remarks = run.reports.filter((r) => r.message !== INTERRUPTED).flatMap((r) => generatedRemark(r, byId.get(r.id), style.colors));
+  return joinBlocks([remarks, leftOutText(run), run.notes ?? [], closing(generatedClaim(run), run, style)]);
 }
 
 /** Generated mutants include harmless changes, so a survivor is not called a bug. */
-function generatedClaim(verdict: MutationVerdict, reports: readonly MutantReport[]): string {
+function generatedClaim(run: CodeRun): string {
+  const { verdict, reports } = run;
   const { models, rest } = summaryOf(reports);
   const counts = `${rest}; score ${scoreOf(reports) ?? 100}%`;
   if (verdict === 'survived') return `Not shown: some mutants pass the lockstep check (models ${models}): ${counts}.`;
-  if (verdict !== 'ok' || reports.some((r) => r.verdict !== 'killed')) return claim(verdict, reports);
+  if (verdict !== 'ok' || reports.some((r) => r.verdict !== 'killed')) return claim(run);
   return `Shown: the lockstep check (models ${models}) kills every mutant that was tried: ${counts}.`;
 }
 
@@ -183,50 +162,44 @@ function generatedRemark(report: MutantReport, mutant: GeneratedMutant | undefin
   return control ? lines('not equivalent', by, ...because) : [];
 }
 
-/** The generated mutants that were not judged. */
-interface LeftOut {
-  /** The number of mutants that cannot be loaded. */
-  readonly noProgram: number;
-  /** The functions that no model runs. */
-  readonly notRun: readonly { readonly file: string; readonly function: string; readonly mutants: number }[];
-}
-
-function functionsOf(mutants: readonly GeneratedMutant[]): LeftOut['notRun'] {
+/** The functions that no model runs, so that their mutants were not judged. */
+function functionsNotRun(run: CodeRun): readonly { readonly file: string; readonly function: string; readonly mutants: number }[] {
+  const mutants = run.generated.flatMap(({ elsewhere }) => elsewhere);
   const functions = groupBy(mutants, ({ file, within }) => `${file} ${within}`);
   return [...functions.values()].map((own) => ({ file: own[0].file, function: own[0].within, mutants: own.length }));
 }
 
-function leftOutText({ noProgram, notRun }: LeftOut): string {
+function leftOutText(run: CodeRun): string {
+  const notRun = functionsNotRun(run);
   const files = groupBy(notRun, ({ file }) => file);
   const count = sumOf(notRun, (f) => f.mutants);
   return [
-    ...(noProgram === 0 ? [] : [`Left out: ${counted(noProgram, 'mutant')} that do not load.`]),
+    ...(run.noProgram === 0 ? [] : [`Left out: ${counted(run.noProgram, 'mutant')} that do not load.`]),
     ...(count === 0 ? [] : [`Left out: ${counted(count, 'mutant')} in functions that no model runs:`]),
     ...[...files].map(([file, own]) => `  ${file}: ${own.map((f) => f.function).join(', ')}`),
   ].join('\n');
 }
 
-/** A bug passes if it is killed, and a control passes if it is not. @param placeOf gives the location of a mutant */
-export function mutationReport(
-  verdict: MutationVerdict,
-  reports: readonly MutantReport[],
-  command: string,
-  placeOf: (id: string) => Place | undefined,
-): Report {
+/** A bug passes if it is killed, and a control passes if it is not. */
+export function mutationReport(run: CodeRun): Report {
+  const places = new Map(run.places);
   const finding = (report: MutantReport): Finding => {
     const { id, title, control, seconds, explorer } = report;
     const of = { suite: 'mutants', name: `${id}: ${title}`, seconds, cached: report.cached };
-    const place = placeOf(id);
+    const place = places.get(id);
     const problem = { message: remark(report).join('\n'), places: place === undefined ? [] : [place], explorer };
     if (report.verdict === 'incomplete') return problemFinding(of, 'error', { rule: 'incomplete', ...problem });
     if (report.verdict === 'survived') return problemFinding(of, 'failed', { rule: 'mutant-survived', ...problem });
     if (control && report.verdict === 'killed') return problemFinding(of, 'failed', { rule: 'false-alarm', ...problem });
     return { ...of, verdict: 'passed' };
   };
-  return {
-    findings: reports.map(finding),
-    claim: `${claim(verdict, reports)}${cachedText(reports, 'mutant')}`,
-    command,
-    exhibits: () => ({ ...NO_EXHIBITS, mutants: reports }),
-  };
+  return reportWith(run, run.reports.map(finding), `${claim(run)}${cachedText(run.reports, 'mutant')}`);
+}
+
+export function reportWith(
+  { reports, command }: Pick<CodeRun, 'reports' | 'command'>,
+  findings: readonly Finding[],
+  claim: string,
+): Report {
+  return { findings, claim, command, exhibits: () => ({ ...NO_EXHIBITS, mutants: reports }) };
 }

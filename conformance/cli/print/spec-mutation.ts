@@ -3,7 +3,6 @@
 import {
   DEADLOCK,
   EVALUATION_ERROR,
-  type MutationVerdict,
   type Path,
   type PropertyWork,
   type SpecMutant,
@@ -12,19 +11,14 @@ import {
   workOf,
 } from '../../mutation/index.ts';
 import type { SpecResult } from '../../mutation/index-node.ts';
-import { type Colors, cachedText, type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/index-node.ts';
+import { type Colors, cachedText, type Finding, problemFinding, type Report } from '../../runner/index-node.ts';
 import { alignColumns, counted, duration, joinBlocks, oneLine, roundSeconds, truncate } from '../../support/index.ts';
 import { type PageStyle, paragraph } from './layout.ts';
+import { type Judged, mutantDocument, paintedTable, reportWith } from './mutation.ts';
 
-/** A result, and how it was judged. */
-export interface SpecRun extends SpecResult {
-  readonly verdict: MutationVerdict;
-  readonly minScore: number | undefined;
-  readonly seconds: number;
-  readonly command: string;
-}
+type SpecRun = SpecResult & Judged;
 
-export interface SpecStyle extends PageStyle {
+interface SpecStyle extends PageStyle {
   readonly wholeStates: boolean;
 }
 
@@ -41,23 +35,9 @@ function rowsOf({ mutants, reports }: SpecResult): readonly Row[] {
 export function specDocument(run: SpecRun): object {
   const { verdict, reports, models, properties, hasTable, notes, seconds, command } = run;
   const mutants = rowsOf(run).map(([{ kind, text, file, line, column }, report]) => {
-    const { by = null, depth = null, violation = null, message = null, path = null } = report;
-    const guard = kind === 'guard' ? { guard: text } : {};
-    return {
-      ...report,
-      by,
-      depth,
-      violation,
-      message,
-      path,
-      seconds: roundSeconds(report.seconds),
-      kind,
-      text,
-      ...guard,
-      file,
-      line,
-      column,
-    };
+    const { noticedBy, isExhaustive, path = null } = report;
+    const guard = kind === 'guard' ? text : undefined;
+    return { ...mutantDocument(report), noticedBy, isExhaustive, path, kind, text, guard, file, line, column };
   });
   const summary = { score: scoreOf(reports) ?? null, hasTable, properties: workOf(properties, reports), leftOut: leftOut(run), notes };
   return { verdict, ...summary, models, mutants, seconds: roundSeconds(seconds), command };
@@ -69,7 +49,7 @@ export function specText(run: SpecRun, style: SpecStyle): string {
   const work = workOf(run.properties, run.reports);
   const sentences = (lines: readonly string[]): readonly string[] => lines.map((line) => paragraph(oneLine(line), style.reading));
   return joinBlocks([
-    mutantTable(rows, run.hasTable ? work : [], colors),
+    mutantTable(run, run.hasTable ? work : [], colors),
     ...rows.map((row) => remark(row, style, colors)),
     rows.length === 0 ? [] : propertyTable(work, run.hasTable, colors),
     sentences([...idleText(run, work), ...run.notes, ...leftOut(run)]),
@@ -83,32 +63,28 @@ function letterOf(n: number): string {
 }
 
 /** A row for each mutant, and a column for each property. */
-function mutantTable(rows: readonly Row[], work: readonly PropertyWork[], colors: Colors): readonly string[] {
+function mutantTable(run: SpecRun, work: readonly PropertyWork[], colors: Colors): readonly string[] {
+  const rows = rowsOf(run);
   if (rows.length === 0) return [];
   const hasOneFile = rows.every(([{ file }]) => file === rows[0]?.[0].file);
   const cells = rows.map(([{ module, line, title }, report]) => [
     hasOneFile ? String(line) : `${module}:${line}`,
     truncate(oneLine(title), TITLE_WIDTH),
-    ...work.map(({ name }) => (Object.hasOwn(report.noticedBy, name) ? String(report.noticedBy[name]) : report.isExhaustive ? '.' : '?')),
+    ...work.map(({ name }) => cellText(report, name)),
     `${resultText(report)}${report.cached ? ' (cached)' : ''}`,
   ]);
-  const [head = '', ...lines] = alignColumns(
-    [['line', 'mutant', ...work.map((_, n) => letterOf(n)), 'result'], ...cells],
-    (column) => column > 1 && column < 2 + work.length,
-  );
-  const legend =
-    work.length === 0
-      ? []
-      : [
-          `${work.map(({ name }, n) => `${letterOf(n)}: ${name}`).join(', ')}.`,
-          'A number gives the steps to a violation of that property; "." means that it holds, and "?" that the search ended early.',
-        ];
-  return [colors.bold(head), ...lines.map((line, i) => paint(rows[i]?.[1], colors)(line)), ...legend];
+  const head = ['line', 'mutant', ...work.map((_, n) => letterOf(n)), 'result'];
+  const lines = alignColumns([head, ...cells], (column) => column > 1 && column < 2 + work.length);
+  const legend = [
+    `${work.map(({ name }, n) => `${letterOf(n)}: ${name}`).join(', ')}.`,
+    'A number gives the steps to a violation of that property; "." means that it holds, and "?" that the search ended early.',
+  ];
+  return [...paintedTable(lines, run.reports, colors), ...(work.length === 0 ? [] : legend)];
 }
 
-function paint(report: SpecReport | undefined, colors: Colors): (text: string) => string {
-  if (report?.verdict === 'incomplete') return colors.yellow;
-  return report?.verdict === 'survived' && report.reason === undefined ? colors.red : (text) => text;
+function cellText({ noticedBy, isExhaustive }: SpecReport, property: string): string {
+  if (Object.hasOwn(noticedBy, property)) return String(noticedBy[property]);
+  return isExhaustive ? '.' : '?';
 }
 
 function resultText({ verdict, by, depth = 0, reason }: SpecReport): string {
@@ -153,15 +129,13 @@ function survivorLines({ by = '', path, models }: SpecReport, wholeStates: boole
     if (action === null) return [row(label, values)];
     return [row(label, changes), ...(shows === 'state' && n === steps.length - 1 ? [row('last state', values)] : [])];
   });
-  const end =
-    loop === undefined
-      ? []
-      : [loop === steps.length - 1 ? 'The last state repeats for ever.' : `The last ${steps.length - loop} states repeat for ever.`];
+  const repeated = steps.length - (loop ?? 0);
+  const end = repeated === 1 ? 'The last state repeats for ever.' : `The last ${repeated} states repeat for ever.`;
   const where = models.length > 1 ? ` (model ${model})` : '';
   return [
     `${verdict} ${SHOWN[shows][steps.length === 1 ? 1 : 0]}${where}`,
     ...alignColumns(lines, () => false).map((line) => `  ${oneLine(line)}`),
-    ...end,
+    ...(loop === undefined ? [] : [end]),
   ];
 }
 
@@ -205,8 +179,9 @@ function claim({ verdict, reports, models, minScore, stop }: SpecRun): string {
   const [model] = models;
   const bounds = models.length === 1 && model !== undefined ? model.bounds : `Models: ${models.length}.`;
   const rest = `Of ${counted(reports.length, 'mutant')}, ${counts}. Score: ${score === undefined ? 'none' : `${score}%`}. ${bounds}${cachedText(reports, 'mutant')}`;
+  if (verdict === 'incomplete' && count('incomplete') > 0) return `Not shown: the run did not decide every mutant. ${rest}`;
   if (verdict === 'incomplete')
-    return `Not shown: ${count('incomplete') > 0 ? 'the run did not decide every mutant' : score === undefined ? 'every mutant is equivalent' : 'the run was interrupted'}. ${rest}`;
+    return `Not shown: ${score === undefined ? 'every mutant is equivalent' : 'the run was interrupted'}. ${rest}`;
   if (minScore !== undefined)
     return `${verdict === 'ok' ? 'Shown: the score reaches' : 'Not shown: the score is below'} ${minScore}%. ${rest}`;
   const isBounded = !reports.some((r) => r.verdict === 'survived' && r.reason === undefined && r.isExhaustive);
@@ -233,10 +208,5 @@ export function specReport(run: SpecRun): Report {
   });
   const below = problemFinding({ suite: 'mutants', name: 'score', seconds: 0 }, 'failed', { rule: 'mutant-survived', message: claim(run) });
   const score = run.minScore !== undefined && run.verdict === 'survived' ? [below] : [];
-  return {
-    findings: [...findings, ...score],
-    claim: claim(run),
-    command: run.command,
-    exhibits: () => ({ ...NO_EXHIBITS, mutants: run.reports }),
-  };
+  return reportWith(run, [...findings, ...score], claim(run));
 }

@@ -21,9 +21,9 @@ import { messageOf } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import type { AnySubject, Bound, Catalogue } from '../catalogue.ts';
 import { type Finding, findingOf, judge } from './judge.ts';
-import type { ChildAnswer, ChildMessage, Job, NamedFinding } from './run-node.ts';
+import type { ChildAnswer, ChildMessage, Job } from './run-node.ts';
 import { SWITCH } from './schemata.ts';
-import { Shadows, walkWithAll } from './shadows.ts';
+import { Shadows, SharedWalk } from './shadows.ts';
 
 const PARENT = process.ppid;
 
@@ -41,11 +41,13 @@ async function programOf(binding: AnyBinding, { root }: Job, bound: BoundModel):
   return program;
 }
 
+type Parent = JobContext<ChildMessage>;
+
 /** The modules of a mutant cannot be loaded. */
 class Unloadable extends Error {}
 
 /** Makes the link that opens the explorer with the mutant of a job, at the end of a path. */
-export type Linker = (job: Job, model: string, kept: KeptProgram, subject: AnySubject, way: Finding['way']) => string | undefined;
+type Linker = (job: Job, model: string, kept: KeptProgram, subject: AnySubject, way: Finding['way']) => string | undefined;
 
 /** The mutated code, bound to its specification. Only a catalogue provides a `subject`. */
 interface Loaded {
@@ -66,21 +68,7 @@ async function load(job: Job, catalogues: readonly Catalogue[], shadows: Shadows
   return { binding: { ...subject.open(({ mutant }) => anyBinding(mutant)), spec, models }, subject };
 }
 
-/** Returns a function that tells the parent how far the search of a model is. */
-function progressReporter(model: string, parent: JobContext<ChildMessage>): (p: LockstepProgress) => void {
-  return ({ states, depth }) => {
-    // The parent was killed, so nobody would receive the result.
-    if (process.ppid !== PARENT) process.exit(1);
-    parent.progress(() => ({ k: 'progress', progress: { model, states, depth } }));
-  };
-}
-
-async function judgeMutant(
-  job: Job,
-  parent: JobContext<ChildMessage>,
-  catalogues: readonly Catalogue[],
-  explorerOf: Linker,
-): Promise<void> {
+async function judgeMutant(job: Job, parent: Parent, catalogues: readonly Catalogue[], explorerOf: Linker): Promise<void> {
   const { together, breaks } = job;
   parent.send({ k: 'alive' });
   const shadows = together && new Shadows(together);
@@ -89,24 +77,31 @@ async function judgeMutant(
     throw new Unloadable(messageOf(error));
   });
   const story = job.story === undefined ? undefined : (await loadSpec(job.root, job.story.spec, { config: job.story.config })).model;
-  const check = async (model: string, program: KeptProgram, asked: SearchOptions): Promise<NamedFinding> => {
-    const options = { ...asked, isShipped: subject !== undefined };
+  const check = async (model: string, kept: KeptProgram, options: SearchOptions): Promise<Finding> => {
     // A bug of the catalogue is also explained, by the property that it violates and by a link to the explorer.
     if (subject !== undefined && job.id !== undefined) {
-      const { way, ...finding } = judge(program, subject, { ...options, breaks, ...(story === undefined ? {} : { story }) });
-      return { ...finding, model, explorer: explorerOf(job, model, program, subject, way) };
+      const { way, ...finding } = judge(kept, subject, { ...options, breaks, story });
+      return { ...finding, explorer: explorerOf(job, model, kept, subject, way) };
     }
-    if (subject !== undefined && shadows !== undefined) return { ...walkWithAll(program, subject, shadows, options), model };
-    const finding = await conformOnce(program, binding, job.root, options);
-    return { ...finding, model, ...(shadows && { shared: shadows.reached() }) };
+    if (subject !== undefined && shadows !== undefined)
+      return subject.open(({ mutant }) => new SharedWalk(mutant, shadows).run(kept, options));
+    const result = await kept.run((program) =>
+      isLive(binding) ? conformLive(program, binding, job.root, options) : binding.open((typed) => search(program, typed, options)),
+    );
+    return { ...findingOf(result), shared: shadows?.reached() };
   };
   for (const name of job.models) {
     const bound = binding.models.find((m) => m.name === name);
     if (bound === undefined) throw new Error(`${job.protocol} has no model ${name}`);
     const program = await programOf(binding, job, bound);
     parent.send({ k: 'alive' });
-    const finding = await check(name, program, { walks: bound.walks, onProgress: progressReporter(name, parent) });
-    parent.send({ k: 'finding', finding });
+    const onProgress = ({ states, depth }: LockstepProgress): void => {
+      // The parent was killed, so nobody would receive the result.
+      if (process.ppid !== PARENT) process.exit(1);
+      parent.progress(() => ({ k: 'progress', progress: { model: name, states, depth } }));
+    };
+    const finding = await check(name, program, { walks: bound.walks, isShipped: subject !== undefined, onProgress });
+    parent.send({ k: 'finding', finding: { ...finding, model: name } });
     if (finding.verdict !== 'identical') return;
   }
 }
@@ -117,10 +112,7 @@ function stubbable(): readonly unknown[] {
 }
 
 /** Returns the `work` function of the pool's processes. */
-export function mutantWorker(
-  catalogues: readonly Catalogue[],
-  explorerOf: Linker,
-): (job: Job, parent: JobContext<ChildMessage>) => Promise<ChildAnswer> {
+export function mutantWorker(catalogues: readonly Catalogue[], explorerOf: Linker): (job: Job, parent: Parent) => Promise<ChildAnswer> {
   const globals = stubbable();
   const isReusable = (): boolean => stubbable().every((value, i) => value === globals[i]);
   let folder: string | undefined;
@@ -135,14 +127,6 @@ export function mutantWorker(
       return { isReusable: isReusable(), failure: messageOf(error), fault: error instanceof Unloadable ? 'unloadable' : 'refused' };
     }
   };
-}
-
-/** Checks a generated mutant, or the original code. @throws TlaError */
-export async function conformOnce(kept: KeptProgram, binding: AnyBinding, root: string, options: SearchOptions): Promise<Finding> {
-  const result = await kept.run((program) =>
-    isLive(binding) ? conformLive(program, binding, root, options) : binding.open((typed) => search(program, typed, options)),
-  );
-  return findingOf(result);
 }
 
 /** Checks a live system, which includes the test of its key. @throws TlaError */

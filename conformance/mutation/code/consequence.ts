@@ -13,7 +13,7 @@ export interface Start<S> {
 }
 
 /** The bounds of a search. */
-export interface ConsequenceOptions<S> {
+interface ConsequenceOptions<S> {
   readonly limits?: ConsequenceLimits | undefined;
   /** The search does not expand a state for which this returns false. */
   readonly within?: ((s: S) => boolean) | undefined;
@@ -33,7 +33,7 @@ class Search<S, A extends Tagged> {
   /** The violation of the wanted property, or else the first violation that was found. */
   found: Violation | undefined;
   /** True once a state satisfies the wanted reachability goal. */
-  reached = false;
+  private reached = false;
   private readonly code: CodeModel<S, A>;
   private readonly states: Named<(s: S) => boolean>;
   private readonly steps: Named<(s: S, t: S) => boolean>;
@@ -42,12 +42,14 @@ class Search<S, A extends Tagged> {
   private readonly within: (s: S) => boolean;
   private readonly wanted: string;
 
-  constructor(code: CodeModel<S, A>, properties: Properties<S, A>, wanted: string, within: ((s: S) => boolean) | undefined) {
+  constructor(code: CodeModel<S, A>, properties: Properties<S, A>, wanted: string, { within, alone }: ConsequenceOptions<S>) {
     this.code = code;
-    this.states = Object.entries(properties.states);
-    this.steps = Object.entries(properties.steps);
-    this.enabled = Object.entries(properties.enabled ?? {});
     this.goal = properties.reachable?.[wanted];
+    const checked = <F>(kind: Readonly<Record<string, F>> = {}): Named<F> =>
+      this.goal === undefined ? Object.entries(kind).filter(([name]) => alone !== true || name === wanted) : [];
+    this.states = checked(properties.states);
+    this.steps = checked(properties.steps);
+    this.enabled = checked(properties.enabled);
     this.within = within ?? (() => true);
     this.wanted = wanted;
   }
@@ -60,29 +62,32 @@ class Search<S, A extends Tagged> {
   breadthFirst(start: Start<S>, maxStates: number): number | undefined {
     const hash = new CodeHash();
     const known = new Set([hash.keyOf(start.state)]);
-    let { depth } = start;
-    let level: S[] = [start.state];
-    let count = 1;
-    this.checkState(start.state, depth);
-    while (level.length > 0) {
-      depth += 1;
-      const next: S[] = [];
-      for (const s of level) {
-        for (const t of this.successors(s, depth - 1)) {
-          this.checkStep(s, t, depth);
-          const key = hash.keyOf(t);
-          if (!known.has(key)) {
-            known.add(key);
-            this.checkState(t, depth);
-            if (this.within(t)) next.push(t);
-          }
-          if (this.isOver() || count + next.length >= maxStates) return undefined;
+    const queue = [start];
+    this.checkState(start.state, start.depth);
+    for (const { state: s, depth } of queue) {
+      for (const t of this.successors(s, depth)) {
+        this.checkStep(s, t, depth + 1);
+        const key = hash.keyOf(t);
+        if (!known.has(key)) {
+          known.add(key);
+          this.checkState(t, depth + 1);
+          if (this.within(t)) queue.push({ state: t, depth: depth + 1 });
         }
+        if (this.isOver() || queue.length >= maxStates) return undefined;
       }
-      level = next;
-      count += next.length;
     }
-    return depth - 1;
+    return queue.at(-1)?.depth;
+  }
+
+  /** Reports a violation if the wanted goal is unreachable. That requires a complete search from the initial states. */
+  missedGoal(starts: readonly Start<S>[], maxStates: number): Violation | undefined {
+    let furthest = 0;
+    for (const start of starts.filter(({ depth }) => depth === 0)) {
+      const depth = this.breadthFirst(start, maxStates);
+      if (depth === undefined) return undefined;
+      furthest = Math.max(furthest, depth);
+    }
+    return this.reached ? undefined : { property: this.wanted, depth: furthest };
   }
 
   /** Takes one random walk, which gets much deeper than the breadth-first search. */
@@ -138,11 +143,10 @@ export function consequence<S, A extends Tagged>(
   starts: readonly Start<S>[],
   properties: Properties<S, A>,
   wanted: string,
-  { limits = LIMITS, within, alone = false }: ConsequenceOptions<S> = {},
+  { limits = LIMITS, ...options }: ConsequenceOptions<S> = {},
 ): Violation | undefined {
-  if (properties.reachable !== undefined && wanted in properties.reachable)
-    return unreachable(code, starts, properties, wanted, { limits, within });
-  const search = new Search(code, alone ? only(properties, wanted) : properties, wanted, within);
+  const search = new Search(code, properties, wanted, options);
+  if (wanted in (properties.reachable ?? {})) return search.missedGoal(starts, limits.states);
   for (const start of starts) if (!search.isOver()) search.breadthFirst(start, limits.states);
   // Random walks are pointless if `wanted` is not the name of a property.
   const known = [properties.states, properties.steps, properties.enabled ?? {}].some((kind) => wanted in kind);
@@ -153,29 +157,4 @@ export function consequence<S, A extends Tagged>(
     if (start !== undefined) search.walk(start, limits.steps, random);
   }
   return search.found;
-}
-
-/** Keeps only the wanted property. */
-function only<S, A>(properties: Properties<S, A>, wanted: string): Properties<S, A> {
-  const pick = <F>(kind: Readonly<Record<string, F>> = {}): Readonly<Record<string, F>> =>
-    Object.fromEntries(Object.entries(kind).filter(([name]) => name === wanted));
-  return { states: pick(properties.states), steps: pick(properties.steps), enabled: pick(properties.enabled) };
-}
-
-/** Reports a violation if the goal `wanted` is unreachable. That requires a complete search from the initial states. */
-function unreachable<S, A extends Tagged>(
-  code: CodeModel<S, A>,
-  starts: readonly Start<S>[],
-  properties: Properties<S, A>,
-  wanted: string,
-  { limits = LIMITS, within }: ConsequenceOptions<S>,
-): Violation | undefined {
-  const search = new Search(code, { states: {}, steps: {}, reachable: properties.reachable ?? {} }, wanted, within);
-  let furthest = 0;
-  for (const start of starts.filter(({ depth }) => depth === 0)) {
-    const depth = search.breadthFirst(start, limits.states);
-    if (depth === undefined) return undefined;
-    furthest = Math.max(furthest, depth);
-  }
-  return search.reached ? undefined : { property: wanted, depth: furthest };
 }

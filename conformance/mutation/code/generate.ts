@@ -1,17 +1,19 @@
 /** Generates mutants by making every possible small change to the syntax trees of a project. */
-import { fingerprint } from '../../support/index.ts';
+
+import type { Node, SourceFile } from 'typescript';
 import type { Bug } from '../catalogue.ts';
 import type { Span, TextEdit } from '../edit.ts';
+import { changeHash } from '../verdict.ts';
 import { isAssigned, memberName, wholeChain } from './forms.ts';
 import { mappingsIn } from './mapping.ts';
-import type { Change, Context, Operator } from './operator.ts';
+import type { Change, Context } from './operator.ts';
 import { inPlaceOperator } from './operator-in-place.ts';
 import { indexOperator } from './operator-indexes.ts';
 import { oldValueOperator } from './operator-old-values.ts';
 import { orderOperator } from './operator-order.ts';
 import { quorumOperator } from './operator-quorums.ts';
 import { syntaxOperator } from './operator-syntax.ts';
-import { type Compiler, type Node, type SourceFile, type Sources, typedProgram } from './sources-node.ts';
+import { type Compiler, type Sources, typedProgram } from './sources-node.ts';
 
 /** A generated mutant and its place in the source. */
 export interface GeneratedMutant extends Bug, TextEdit {
@@ -27,10 +29,8 @@ export interface GeneratedMutant extends Bug, TextEdit {
   readonly site: Span & { readonly isBlock: boolean };
 }
 
-type Operators = readonly ((context: Context) => Operator)[];
-
 /** The operators for pure functions. */
-const OPERATORS: Operators = [syntaxOperator, orderOperator, indexOperator, oldValueOperator, quorumOperator];
+const OPERATORS = [syntaxOperator, orderOperator, indexOperator, oldValueOperator, quorumOperator];
 
 /** The code to mutate. */
 export interface Scope {
@@ -64,7 +64,7 @@ function mutantsOfFile(context: Context, path: string, file: SourceFile, isPure:
     const member = memberOf(node);
     const within = member === undefined ? above : `${above}.${member}`;
     const changes = operators.flatMap((operator) => operator(node)).filter(({ site }) => !isAssigned(ts, site));
-    for (const change of changes) mutants.push(mutantOf(ts, path, file, within, change, seen));
+    for (const change of changes) mutants.push(mutantOf(ts, path, within, change, seen));
     ts.forEachChild(node, (child) => visit(child, within));
   };
   /** Visits the declarations, and the functions in other statements, such as `exports.add = function () {}`. */
@@ -80,39 +80,31 @@ function mutantsOfFile(context: Context, path: string, file: SourceFile, isPure:
   return mutants;
 }
 
-/** `seen` counts identical changes in one function, so that each gets its own id. */
-function mutantOf(
-  ts: Compiler,
-  path: string,
-  file: SourceFile,
-  within: string,
-  change: Change,
-  seen: Map<string, number>,
-): GeneratedMutant {
+/** Describes a change. `seen` is the file's record for `changeHash`. */
+function mutantOf(ts: Compiler, path: string, within: string, change: Change, seen: Map<string, number>): GeneratedMutant {
   const { kind, start, end, replace, site } = change;
+  const file = site.getSourceFile();
   const find = file.text.slice(start, end);
-  const [from, to] = [Math.min(start, site.getStart(file)), Math.max(end, site.end)];
   // The title shows the whole site, because an operator means nothing without its operands. A field or a statement is shown alone.
   const isField = kind === 'keep-field' || kind === 'same-field';
-  const around = isField || kind === 'swap-writes' ? { start, end } : { start: from, end: to };
+  const whole = { start: Math.min(start, site.getStart(file)), end: Math.max(end, site.end) };
+  const around = isField || kind === 'swap-writes' ? { start, end } : whole;
   const before = oneLine(file.text.slice(around.start, around.end));
   const after = oneLine(`${file.text.slice(around.start, start)}${replace}${file.text.slice(end, around.end)}`);
-  const what = [path, within, kind, before, after].join('\n');
-  const nth = seen.get(what) ?? 0;
-  seen.set(what, nth + 1);
   const shown = isField
     ? `${before.replace(/,$/, '')} stays unchanged`
     : `${before} becomes ${after === ';' || kind === 'no-write' ? 'nothing' : after}`;
   const lineAt = (place: number): number => file.getLineAndCharacterOfPosition(place).line + 1;
+  const startsStatement = ts.findAncestor(site, ts.isExpressionStatement)?.getStart() === start;
   return {
-    id: `${within.replace(/[\s,]/g, '')}-${kind}-${fingerprint(`${what}\n${nth}`)}`,
+    id: `${within.replace(/[\s,]/g, '')}-${kind}-${changeHash(seen, [path, within, kind, before, after])}`,
     title: `${within}: ${shown}`,
     why: 'A generated mutant.',
     breaks: '',
     file: path,
     find,
     // Without semicolons, a statement that starts with a bracket would continue the previous line.
-    replace: /^[([]/.test(replace) && startsStatement(ts, site, start) ? `0, ${replace}` : replace,
+    replace: /^[([]/.test(replace) && startsStatement ? `0, ${replace}` : replace,
     at: start,
     within,
     line: lineAt(start),
@@ -121,10 +113,6 @@ function mutantOf(
     after,
     site: { start: site.getStart(file), end: wholeChain(ts, site).end, isBlock: kind === 'swap-writes' },
   };
-}
-
-function startsStatement(ts: Compiler, node: Node, at: number): boolean {
-  return ts.findAncestor(node, ts.isExpressionStatement)?.getStart() === at;
 }
 
 function oneLine(text: string): string {

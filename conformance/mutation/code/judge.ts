@@ -14,20 +14,13 @@ import {
 } from '../../runner/index.ts';
 import { messageOf } from '../../support/index.ts';
 import type { AnySubject, Subject } from '../catalogue.ts';
-import type { Violation } from '../verdict.ts';
+import type { MutantReport, Violation } from '../verdict.ts';
 import { consequence, type Start } from './consequence.ts';
 
 /** The result of one model for one mutant. */
-export interface Finding {
+export interface Finding extends Pick<MutantReport, 'by' | 'depth' | 'states' | 'violation' | 'message' | 'shared' | 'explorer'> {
   /** `blind` means that the check found a difference, but the original code has it too. */
   readonly verdict: 'killed' | 'identical' | 'incomplete' | 'blind';
-  /** The difference that caught the mutant. */
-  readonly by: string | undefined;
-  /** The number of steps up to and including the one that differs, or the number of levels explored if there is no difference. */
-  readonly depth: number;
-  readonly states: number;
-  readonly violation: Violation | undefined;
-  readonly message: string | undefined;
   /** The reason why a search of pure code that found no difference is no proof. */
   readonly unproved?: string | undefined;
   /** The states on the path to the difference. Each is a list of variable values in the program's heap. */
@@ -38,7 +31,7 @@ interface JudgeOptions extends SearchOptions {
   /** The property that the bug is known to violate. An empty string turns the search for a violation off. */
   readonly breaks: string;
   /** The model in which to search for the violation. The default is the model that is checked. */
-  readonly story?: Model;
+  readonly story?: Model | undefined;
 }
 
 /** Checks a mutant on a model. All mutants share the model's compiled program. @throws TlaError */
@@ -64,11 +57,9 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   }
   const { breaks, story } = options;
   if (breaks === '') return found;
-  const violation =
-    story === undefined
-      ? findViolation(kept, subject, breaks, { start })
-      : findViolation(KeptProgram.ofBounds(story), subject, breaks, { alone: true });
-  return { ...found, violation };
+  // The state of the divergence belongs to the model that was checked, so a story starts only in its initial states.
+  if (story !== undefined) return { ...found, violation: findViolation(KeptProgram.ofBounds(story), subject, options, undefined) };
+  return { ...found, violation: findViolation(kept, subject, options, start) };
 }
 
 /** The finding of a search, before a violated property is looked for. */
@@ -105,32 +96,25 @@ function attempt<T>(f: () => T): T | string {
   }
 }
 
-/** Returns the states to search from, which are the state of the divergence, if there is one, and the initial states. */
-function startsOf<S, A extends Tagged>(code: CodeModel<S, A>, start: Start<S> | undefined): readonly Start<S>[] {
-  const initial = attempt(() => code.init());
-  const beginning = typeof initial === 'string' ? [] : initial.map((state) => ({ state, depth: 0 }));
-  return start === undefined ? beginning : [start, ...beginning];
-}
-
-interface ViolationSearch<S> {
-  /** The state of the divergence. It is given only when the search uses the model in which the divergence was found. */
-  readonly start?: Start<S> | undefined;
-  /** Ignores all properties except the one that the bug is known to violate. */
-  readonly alone?: boolean;
-}
-
-/** Searches for a property that the mutant violates within the bounds of a model. */
+/** Searches for a property that the mutant violates within the bounds of a model, from `start` and from the initial states. */
 function findViolation<S, A extends Tagged>(
   kept: KeptProgram,
   subject: Subject<S, A>,
-  breaks: string,
-  { start, alone }: ViolationSearch<S>,
+  { breaks, story }: JudgeOptions,
+  start: Start<S> | undefined,
 ): Violation | undefined {
   const constant = constantReader(kept.model);
   const mutant = subject.mutant.code(constant);
+  const initial = attempt(() => mutant.init());
+  const starts = typeof initial === 'string' ? [] : initial.map((state) => ({ state, depth: 0 }));
+  if (start !== undefined) starts.unshift(start);
   return kept.run((program) => {
     const within = boundsOf(program, subject.original);
-    return consequence(mutant, startsOf(mutant, start), subject.properties(constant), breaks, { limits: subject.limits, within, alone });
+    return consequence(mutant, starts, subject.properties(constant), breaks, {
+      limits: subject.limits,
+      within,
+      alone: story !== undefined,
+    });
   });
 }
 
@@ -138,18 +122,9 @@ function findViolation<S, A extends Tagged>(
 export function differenceText(divergence: Divergence): string {
   const { kind, spec, code, message } = divergence;
   const step = divergence.step?.label ?? '';
-  switch (kind) {
-    case 'initial':
-    case 'code-failed':
-    case 'no-such-step':
-    case 'not-a-stutter':
-    case 'no-sequence':
-      return message;
-    case 'spec-only':
-    case 'code-only':
-      if (code.length === 0) return `spec-only ${step}`;
-      return spec.length === 0 ? `code-only ${step}` : `${step} leads elsewhere`;
-  }
+  if (kind !== 'spec-only' && kind !== 'code-only') return message;
+  if (code.length === 0) return `spec-only ${step}`;
+  return spec.length === 0 ? `code-only ${step}` : `${step} leads elsewhere`;
 }
 
 /** Turns the constraints of a model into a predicate on states of the code, to bound a search of the code alone. */

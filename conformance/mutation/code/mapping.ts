@@ -1,6 +1,8 @@
 /** Tells the mapping in a binding from the code. A mutant of the mapping would say nothing about how well the models test the code. */
+
+import type { Node, SourceFile } from 'typescript';
 import { descendants } from './operator.ts';
-import type { Compiler, Node, SourceFile } from './sources-node.ts';
+import type { Compiler } from './sources-node.ts';
 
 /** The fields of a binding that run the code. All other fields are mapping. */
 const CODE_FIELDS: readonly string[] = ['code', 'create', 'act'];

@@ -1,7 +1,7 @@
 /** Mutations that use the value before an update instead of the value after it. */
 
-import { type Change, type Context, descendants, type Operator, replaced, replacedValue, textOf, withoutField } from './operator.ts';
-import type { CallExpression, Expression, Identifier, Node, ObjectLiteralExpression, Type } from './sources-node.ts';
+import type { CallExpression, Expression, Identifier, Node, ObjectLiteralExpression, Type } from 'typescript';
+import { type Change, type Context, descendants, type Operator, replaced, replacedValue, withoutField } from './operator.ts';
 import { fieldType, isRecord, isSameType } from './typed-nodes.ts';
 
 export function oldValueOperator(context: Context): Operator {
@@ -12,21 +12,17 @@ export function oldValueOperator(context: Context): Operator {
   /** Returns the record of the given type that an expression updates: `s` for `{ ...s, term }`, `update(s, { term })` or `See(s, term)`. */
   const baseOf = (node: Expression, type: Type): Expression | undefined => {
     if (isPath(node)) return isSameType(context, typeOf(node), type) ? node : undefined;
-    const parts = ts.isObjectLiteralExpression(node)
-      ? node.properties.filter(ts.isSpreadAssignment).map((spread) => spread.expression)
-      : ts.isConditionalExpression(node)
-        ? [node.whenTrue, node.whenFalse]
-        : ts.isCallExpression(node)
-          ? node.arguments
-          : [];
-    return parts.map((part) => baseOf(part, type)).find((base) => base !== undefined);
+    const firstIn = (parts: readonly Expression[]): Expression | undefined => parts.flatMap((part) => baseOf(part, type) ?? [])[0];
+    if (ts.isObjectLiteralExpression(node)) return firstIn(node.properties.filter(ts.isSpreadAssignment).map((one) => one.expression));
+    if (ts.isConditionalExpression(node)) return firstIn([node.whenTrue, node.whenFalse]);
+    return ts.isCallExpression(node) ? firstIn(node.arguments) : undefined;
   };
 
   /** Returns whether a name or a field is read as a whole. The shorthand `{ state }` is left out, because dropping its fields covers it. */
   const isRead = (node: Node): boolean => {
     const { parent } = node;
     if ('name' in parent && parent.name === node) return false;
-    if (ts.isBinaryExpression(parent) && parent.left === node && textOf(parent.operatorToken) === '=') return false;
+    if (ts.isBinaryExpression(parent) && parent.left === node && parent.operatorToken.getText() === '=') return false;
     return ts.findAncestor(node, ts.isTypeNode) === undefined;
   };
 
@@ -40,7 +36,7 @@ export function oldValueOperator(context: Context): Operator {
     // Settings are passed to every function, and most functions ignore the part that differs.
     if (/Config$/.test(checker.typeToString(typeOf(name)))) return [];
     const base = baseOf(initializer, typeOf(name));
-    return base === undefined ? [] : [replacedValue(ts, 'old-value', name, textOf(base))];
+    return base === undefined ? [] : [replacedValue(ts, 'old-value', name, base.getText())];
   };
 
   /** For `f(See(s, term))`, passes `s` instead. */
@@ -48,7 +44,7 @@ export function oldValueOperator(context: Context): Operator {
     const { parent } = call;
     const isUsed = ts.isSpreadAssignment(parent) || (ts.isCallExpression(parent) && parent.expression !== call);
     const base = isUsed && call.arguments.length > 1 && isRecord(context, typeOf(call)) ? baseOf(call, typeOf(call)) : undefined;
-    return base === undefined ? [] : [replacedValue(ts, 'old-value', call, textOf(base))];
+    return base === undefined ? [] : [replacedValue(ts, 'old-value', call, base.getText())];
   };
 
   /** After `{ ...s, term: m.term }` or `next.term = m.term`, uses `s.term` in place of each later `m.term`. */
@@ -58,7 +54,7 @@ export function oldValueOperator(context: Context): Operator {
     if (body === undefined || type === undefined || !isPath(value) || !isSameType(context, type, typeOf(value))) return [];
     return descendants(body)
       .filter(ts.isExpression)
-      .filter((node) => node.pos >= write.end && isPath(node) && textOf(node) === textOf(value) && isRead(node))
+      .filter((node) => node.pos >= write.end && isPath(node) && node.getText() === value.getText() && isRead(node))
       .map((node) => replacedValue(ts, 'old-value', node, old));
   };
 
@@ -79,14 +75,14 @@ export function oldValueOperator(context: Context): Operator {
   const oldFieldsOfUpdate = (literal: ObjectLiteralExpression, base: Expression): readonly Change[] =>
     literal.properties.flatMap((field) => {
       const [value, name] = [valueIn(field), field.name?.getText() ?? ''];
-      return value === undefined ? [] : oldField(field, value, `${textOf(base)}.${name}`, fieldType(context, typeOf(base), name));
+      return value === undefined ? [] : oldField(field, value, `${base.getText()}.${name}`, fieldType(context, typeOf(base), name));
     });
 
   const oldFieldOfDraft = (write: Node, target: Expression, value: Expression): readonly Change[] => {
     const call = ts.findAncestor(write, ts.isFunctionLike)?.parent;
-    const [base] = call !== undefined && ts.isCallExpression(call) && textOf(call.expression) === 'produce' ? call.arguments : [];
+    const [base] = call !== undefined && ts.isCallExpression(call) && call.expression.getText() === 'produce' ? call.arguments : [];
     if (base === undefined || !isPath(base) || !isPath(target)) return [];
-    return oldField(write, value, textOf(target).replace(/^\w+/, textOf(base)), typeOf(target));
+    return oldField(write, value, target.getText().replace(/^\w+/, base.getText()), typeOf(target));
   };
 
   /** Returns the earlier version of a record that a literal builds anew: the field that it replaces, or a variable of its type. */
@@ -94,8 +90,8 @@ export function oldValueOperator(context: Context): Operator {
     const { parent } = literal;
     const outer = ts.isPropertyAssignment(parent) ? updatedBy(parent.parent) : undefined;
     if (outer !== undefined && ts.isPropertyAssignment(parent)) {
-      const old = fieldType(context, typeOf(outer), textOf(parent.name));
-      return old !== undefined && isSameType(context, old, type) ? `${textOf(outer)}.${textOf(parent.name)}` : undefined;
+      const old = fieldType(context, typeOf(outer), parent.name.getText());
+      return old !== undefined && isSameType(context, old, type) ? `${outer.getText()}.${parent.name.getText()}` : undefined;
     }
     const isEarlierLocal = (declared: Node | undefined): boolean =>
       declared?.getSourceFile() === literal.getSourceFile() &&
@@ -108,7 +104,7 @@ export function oldValueOperator(context: Context): Operator {
 
   /** Returns whether a field only copies the field of the same name, directly or by destructuring. */
   const isCopy = (field: Node, name: string): boolean => {
-    if (ts.isPropertyAssignment(field)) return textOf(field.initializer).endsWith(`.${name}`) && isPath(field.initializer);
+    if (ts.isPropertyAssignment(field)) return field.initializer.getText().endsWith(`.${name}`) && isPath(field.initializer);
     const declared = checker.getShorthandAssignmentValueSymbol(field)?.valueDeclaration;
     return declared !== undefined && ts.isBindingElement(declared);
   };
@@ -133,13 +129,13 @@ export function oldValueOperator(context: Context): Operator {
     if (!ts.isBinaryExpression(site)) return false;
     const { text } = site.getSourceFile();
     const after = `${text.slice(site.getStart(), start)}${replace}${text.slice(end, site.end)}`;
-    return [site.left, site.right].some((side) => after === `${textOf(side)} ${textOf(site.operatorToken)} ${textOf(side)}`);
+    return [site.left, site.right].some((side) => after === `${side.getText()} ${site.operatorToken.getText()} ${side.getText()}`);
   };
 
   const changesOf: Operator = (node) => {
     if (ts.isIdentifier(node)) return oldRecord(node);
     if (ts.isCallExpression(node)) return skippedUpdate(node);
-    if (ts.isBinaryExpression(node) && textOf(node.operatorToken) === '=') return oldFieldOfDraft(node, node.left, node.right);
+    if (ts.isBinaryExpression(node) && node.operatorToken.getText() === '=') return oldFieldOfDraft(node, node.left, node.right);
     if (!ts.isObjectLiteralExpression(node)) return [];
     const base = updatedBy(node);
     if (base !== undefined) return oldFieldsOfUpdate(node, base);

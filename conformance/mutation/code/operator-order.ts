@@ -1,7 +1,7 @@
 /** Mutations of order: swapped arguments, swapped stages of an event, and swapped writes. */
 
-import { type Change, type Context, descendants, type Operator, swapped, textOf } from './operator.ts';
-import type { Block, CallExpression, Node, Type } from './sources-node.ts';
+import type { Block, CallExpression, Node, Type } from 'typescript';
+import { type Change, type Context, descendants, type Operator, swapped } from './operator.ts';
 import { calledName, calleeOf, isSameType } from './typed-nodes.ts';
 
 /** Matches the usual names of functions whose arguments can be exchanged. */
@@ -20,7 +20,7 @@ export function orderOperator(context: Context): Operator {
   /** These are assumed to be commutative: a comparison that is tested for equality, a list of arguments, and an operation such as a union. */
   const isCommutative = (call: CallExpression, type: Type): boolean => {
     const { parent } = call;
-    if (ts.isBinaryExpression(parent) && /^[=!]== 0$/.test(`${textOf(parent.operatorToken)} ${textOf(parent.right)}`)) return true;
+    if (ts.isBinaryExpression(parent) && /^[=!]== 0$/.test(`${parent.operatorToken.getText()} ${parent.right.getText()}`)) return true;
     if (SYMMETRIC.test(calledName(context, call))) return true;
     if (calleeOf(context, call)?.parameters.some((parameter) => parameter.dotDotDotToken !== undefined)) return true;
     return call.arguments.length === 2 && isSameType(context, type, checker.getTypeAtLocation(call));
@@ -35,7 +35,7 @@ export function orderOperator(context: Context): Operator {
     });
     return typed.flatMap(({ argument, type }, n) => {
       const other = typed.slice(n + 1).find((later) => isSameType(context, type, later.type))?.argument;
-      if (other === undefined || textOf(other) === textOf(argument)) return [];
+      if (other === undefined || other.getText() === argument.getText()) return [];
       if (isStage(type)) return [swapped('swap-stages', argument, other, call)];
       return isCommutative(call, type) ? [] : [swapped('swap-arguments', argument, other, call)];
     });
@@ -44,8 +44,8 @@ export function orderOperator(context: Context): Operator {
   /** Returns the targets of the assignments in a statement. */
   const writtenBy = (statement: Node): readonly string[] =>
     descendants(statement).flatMap((node) => {
-      const isAssignment = ts.isBinaryExpression(node) && /^[-+*]?=$/.test(textOf(node.operatorToken));
-      return isAssignment ? [textOf(node.left)] : [];
+      const isAssignment = ts.isBinaryExpression(node) && /^[-+*]?=$/.test(node.operatorToken.getText());
+      return isAssignment ? [node.left.getText()] : [];
     });
 
   /** Swaps neighbouring statements if both write, and one of them uses what the other writes. */
@@ -54,7 +54,7 @@ export function orderOperator(context: Context): Operator {
       const second = block.statements[n + 1];
       const isWrite = (s: Node): boolean => (ts.isExpressionStatement(s) || ts.isIfStatement(s)) && writtenBy(s).length > 0;
       if (second === undefined || !isWrite(first) || !isWrite(second)) return [];
-      const dependsOn = (a: Node, b: Node): boolean => writtenBy(b).some((target) => descendants(a).some((x) => textOf(x) === target));
+      const dependsOn = (a: Node, b: Node): boolean => writtenBy(b).some((target) => descendants(a).some((x) => x.getText() === target));
       return dependsOn(first, second) || dependsOn(second, first) ? [swapped('swap-writes', first, second, block)] : [];
     });
 

@@ -1,7 +1,7 @@
 /** Mutations that take a quorum of the wrong set of servers, or ask the wrong set who is a member. */
 
-import { type Change, type Context, descendants, type Operator, replaced, replacedValue, textOf } from './operator.ts';
-import type { CallExpression, Expression, Node, PropertyAccessExpression, Type } from './sources-node.ts';
+import type { CallExpression, Expression, Node, PropertyAccessExpression, Type } from 'typescript';
+import { type Change, type Context, descendants, type Operator, replaced, replacedValue } from './operator.ts';
 import { alternativesTo, calledName, calleeOf, isSameType } from './typed-nodes.ts';
 
 /** These match the usual names of a test for a quorum, of the sets that decide, of all known servers, and of the members without a vote. */
@@ -46,14 +46,14 @@ export function quorumOperator(context: Context): Operator {
   /** For `config.voters`, uses another set of the same record, or adds the learners. */
   const otherField = (set: PropertyAccessExpression): readonly Change[] => {
     if (!DECIDING.test(set.name.text) || set.questionDotToken !== undefined || !decides(set)) return [];
-    const record = textOf(set.expression);
+    const record = set.expression.getText();
     const others = [DECIDING, EVERYBODY]
       .flatMap((names) => setsIn(set.expression, names, typeOf(set)))
       .filter(({ name }) => name !== set.name.text)
-      .map(({ name, isOptional }) => (isOptional ? `(${record}.${name} ?? ${textOf(set)})` : `${record}.${name}`));
+      .map(({ name, isOptional }) => (isOptional ? `(${record}.${name} ?? ${set.getText()})` : `${record}.${name}`));
     const larger = setsIn(set.expression, NOT_VOTING, typeOf(set))
       .filter(({ isOptional }) => !isOptional)
-      .map(({ name }) => `[...${textOf(set)}, ...${record}.${name}]`);
+      .map(({ name }) => `[...${set.getText()}, ...${record}.${name}]`);
     return [...others, ...larger].map((other) => replacedValue(ts, KIND, set, other));
   };
 
@@ -63,7 +63,7 @@ export function quorumOperator(context: Context): Operator {
     const fields = only === undefined || more.length > 0 ? [] : setsIn(only, DECIDING, typeOf(call)).filter((set) => !set.isOptional);
     return [
       ...alternativesTo(context, call, (name) => DECIDING.test(name)).map((name) => replaced(KIND, call.expression, name, call)),
-      ...fields.map(({ name }) => replacedValue(ts, KIND, call, `${only && textOf(only)}.${name}`)),
+      ...fields.map(({ name }) => replacedValue(ts, KIND, call, `${only?.getText()}.${name}`)),
     ];
   };
 
@@ -71,11 +71,11 @@ export function quorumOperator(context: Context): Operator {
   const otherQuorum = (call: CallExpression): readonly Change[] => {
     const kinds = hasQuorumName(call) ? alternativesTo(context, call, (name) => QUORUM.test(name)) : [];
     const halves = call.arguments.flatMap((argument) =>
-      setsIn(argument, /^outgoing$/).map(({ name }) => replaced(KIND, argument, `{ ...${textOf(argument)}, ${name}: undefined }`, call)),
+      setsIn(argument, /^outgoing$/).map(({ name }) => replaced(KIND, argument, `{ ...${argument.getText()}, ${name}: undefined }`, call)),
     );
     const defaults = call.arguments.flatMap((argument, n) => {
       const parameter = calleeOf(context, call)?.parameters[n];
-      return parameter?.initializer !== undefined && DECIDING.test(textOf(parameter.name))
+      return parameter?.initializer !== undefined && DECIDING.test(parameter.name.getText())
         ? [replaced(KIND, argument, 'undefined', call)]
         : [];
     });

@@ -1,7 +1,8 @@
 /** A mutation operator returns the changes that it can make to one node of a syntax tree. */
 
+import type { Block, Expression, Node, ObjectLiteralExpression, TypeChecker } from 'typescript';
 import { counterOf } from './forms.ts';
-import type { Block, Compiler, Expression, Node, ObjectLiteralExpression, TypeChecker } from './sources-node.ts';
+import type { Compiler } from './sources-node.ts';
 
 export interface Context {
   readonly ts: Compiler;
@@ -21,10 +22,6 @@ export interface Change {
 
 /** Returns the mutations of a node. Most nodes have none. */
 export type Operator = (node: Node) => readonly Change[];
-
-export function textOf(node: Node): string {
-  return node.getText();
-}
 
 export function replaced(kind: string, before: Node, replace: string, site: Expression): Change {
   return { kind, start: before.getStart(), end: before.end, replace, site };
@@ -47,7 +44,7 @@ export function replacedValue(ts: Compiler, kind: string, before: Expression, re
 /** Exchanges two nodes. `first` must come before `second`. */
 export function swapped(kind: string, first: Node, second: Node, site: Change['site']): Change {
   const between = first.getSourceFile().text.slice(first.end, second.getStart());
-  return { kind, start: first.getStart(), end: second.end, replace: `${textOf(second)}${between}${textOf(first)}`, site };
+  return { kind, start: first.getStart(), end: second.end, replace: `${second.getText()}${between}${first.getText()}`, site };
 }
 
 /** Deletes a field of an object literal, and the comma after it. */

@@ -1,16 +1,18 @@
 /** Runs mutants in parallel. Each mutant gets its own copy of the modules. */
 
 import { availableParallelism } from 'node:os';
-import { INTERRUPTED, sumOf } from '../../support/index.ts';
-import { type CacheEntry, POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import type { Catalogue, Mutant, Story } from '../catalogue.ts';
-import { type MutantReport, MutationSetupError, type SharedFinding } from '../verdict.ts';
+import { INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
+import { POLL_MS, type PoolWorker, runInPool } from '../../support/index-node.ts';
+import type { Mutant, Story } from '../catalogue.ts';
+import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
 import type { MutantCache } from './cache-node.ts';
 import type { Finding } from './judge.ts';
 import type { Together } from './shadows.ts';
-import { type Copy, compileMutant, readSources, type Sources, writeCopy } from './sources-node.ts';
+import { type Copy, compileMutant, type Sources, writeCopy } from './sources-node.ts';
 
 export interface MutationOptions {
+  /** The title of the binding. */
+  readonly protocol: string;
   /** The folder that the paths of the sources and the specifications are relative to. */
   readonly root: string;
   /** Whether the entry module exports the bindings. Otherwise a catalogue binds its exports. */
@@ -20,8 +22,7 @@ export interface MutationOptions {
   /** Returns the names of a mutant's models. They are checked in order until one finds a difference. */
   models(mutant: Mutant): readonly string[];
   readonly mutants: readonly Mutant[];
-  /** The sources of the catalogue, if the caller has already read them. */
-  readonly sources?: Sources;
+  readonly sources: Sources;
   /** Given if the mutants are schemata. It is called before each run to get the generated mutants that are still alive. */
   readonly together?: () => Together;
   readonly cache?: MutantCache | undefined;
@@ -40,13 +41,9 @@ const LIMITS: ChildLimits = { seconds: 1200, megabytes: 3072 };
  * Checks the mutants. All are compiled before the first one runs, so that a stale mutant fails at once.
  * @throws StaleMutant, MutationSetupError
  */
-export async function runMutants(
-  catalogue: Pick<Catalogue, 'protocol' | 'entry'>,
-  options: MutationOptions,
-): Promise<readonly MutantReport[]> {
-  const { mutants, signal } = options;
-  if (signal.aborted) return mutants.map((mutant) => reportOf(mutant, [], 0, INTERRUPTED));
-  const sources = options.sources ?? (await readSources(options.root, catalogue));
+export async function runMutants(options: MutationOptions): Promise<readonly MutantReport[]> {
+  const { sources, mutants, signal } = options;
+  if (signal.aborted) return mutants.map((mutant) => untriedReport(mutant, INTERRUPTED));
   // A generated mutant cannot be stale.
   for (const mutant of mutants) if (!('at' in mutant)) compileMutant(sources, mutant);
   // Mutants run in child processes, because they may exhaust the memory or crash Node.
@@ -57,39 +54,42 @@ export async function runMutants(
     processMegabytes: (options.limits ?? LIMITS).megabytes,
   };
   return runInPool(mutants, pool, async (child: Child, mutant) => {
-    if (signal.aborted) return reportOf(mutant, [], 0, INTERRUPTED);
-    const entry = await options.cache?.(catalogue.protocol, mutant, options.models(mutant));
-    const report = entry?.found ?? (await runMutant(catalogue.protocol, sources, mutant, child, options, entry));
+    if (signal.aborted) return untriedReport(mutant, INTERRUPTED);
+    const report = await runMutant(mutant, child, options);
     options.onReport?.(report);
     return report;
   });
 }
 
-async function runMutant(
-  protocol: string,
-  sources: Sources,
-  mutant: Mutant,
-  child: Child,
-  options: MutationOptions,
-  entry: CacheEntry<MutantReport> | undefined,
-): Promise<MutantReport> {
-  const { root, signal, exportsBindings = false } = options;
-  const started = performance.now();
+async function runMutant(mutant: Mutant, child: Child, options: MutationOptions): Promise<MutantReport> {
+  const { protocol, sources, root, signal, exportsBindings = false, limits = LIMITS } = options;
+  const models = options.models(mutant);
+  const entry = await options.cache?.(protocol, mutant, models);
+  if (entry?.found !== undefined) return entry.found;
+  const seconds = stopwatch();
   const together = options.together?.();
   // An earlier model has caught the last of the generated mutants.
-  if (together?.alive.length === 0) return { ...reportOf(mutant, [], 0, undefined), verdict: 'equivalent', message: undefined };
+  if (together?.alive.length === 0) return { ...untriedReport(mutant), verdict: 'equivalent' };
   const isGenerated = together === undefined && 'at' in mutant;
   let copy: Copy | undefined;
   try {
     copy = writeCopy(sources, mutant);
     const { breaks, story } = mutant;
     const { url, folder } = copy;
-    const more = { ...(story && { story }), ...(together && { together }), ...(!('at' in mutant) && { id: mutant.id }) };
-    const job = { protocol, url, folder, models: options.models(mutant), breaks, root, exportsBindings, ...more };
-    const { findings, failure, fault, silence } = await runJob(child, job, options.limits ?? LIMITS, (p) =>
-      options.onProgress?.(mutant, p),
-    );
-    const report = { ...reportOf(mutant, findings, (performance.now() - started) / 1000, failure), ...(together && { silence }) };
+    const job = {
+      protocol,
+      url,
+      folder,
+      models,
+      breaks,
+      story,
+      root,
+      exportsBindings,
+      together,
+      id: 'at' in mutant ? undefined : mutant.id,
+    };
+    const { findings, failure, fault, silence } = await runJob(child, job, limits, (p) => options.onProgress?.(mutant, p));
+    const report = { ...reportOf(mutant, findings, seconds(), failure), ...(together && { silence }) };
     // A timeout or a crash depends on the host, so it is not stored even if it kills the mutant.
     if (failure === undefined && report.verdict !== 'incomplete') entry?.keep(report);
     if (fault === 'unloadable') return { ...report, unloadable: true };
@@ -98,10 +98,10 @@ async function runMutant(
     if (findings.at(-1)?.verdict === 'incomplete')
       return { ...report, verdict: 'killed', by: `lockstep: cannot finish: ${report.message}` };
     if (fault === undefined) return report;
-    return { ...report, verdict: 'killed', by: FAULTS[fault], models: job.models.slice(0, findings.length + 1) };
+    return { ...report, verdict: 'killed', by: FAULTS[fault], models: models.slice(0, findings.length + 1) };
   } catch (error) {
     if (!(isGenerated && error instanceof MutationSetupError)) throw error;
-    return { ...reportOf(mutant, [], 0, error.message), unloadable: true };
+    return { ...untriedReport(mutant, error.message), unloadable: true };
   } finally {
     copy?.remove();
   }
@@ -123,13 +123,13 @@ export interface Job {
   /** The names of the models. They are checked in order until one finds a difference. */
   readonly models: readonly string[];
   readonly breaks: string;
-  readonly story?: Story;
+  readonly story: Story | undefined;
   /** The id of a catalogued mutant. A generated mutant has none here. */
-  readonly id?: string;
+  readonly id: string | undefined;
   readonly root: string;
   readonly exportsBindings: boolean;
   /** Given if the modules are schemata. One search of each model then shows which of these mutants it reaches. */
-  readonly together?: Together;
+  readonly together: Together | undefined;
 }
 
 interface ChildProgress {
@@ -206,11 +206,7 @@ async function runJob(child: Child, job: Job, limits: ChildLimits, onProgress: (
 }
 
 /** A finding and the name of its model. */
-export interface NamedFinding extends Finding {
-  readonly model: string;
-  readonly shared?: SharedFinding;
-  readonly explorer?: string | undefined;
-}
+type NamedFinding = Finding & { readonly model: string };
 
 /** Combines the findings for one mutant. They must be in the order in which the models were checked. */
 export function reportOf(mutant: Mutant, findings: readonly NamedFinding[], seconds: number, failure: string | undefined): MutantReport {

@@ -2,10 +2,13 @@
  * Mutant schemata are one copy of the code that contains all its mutants, with a switch to select one. The copy records which sites it
  * reaches, so that a mutant is tried only where it can have an effect.
  */
+
+import type { Node } from 'typescript';
+import { getOrCompute } from '../../support/index.ts';
 import type { Span, TextEdit } from '../edit.ts';
 import type { GeneratedMutant } from './generate.ts';
 import { descendants } from './operator.ts';
-import type { Compiler, Node, Sources } from './sources-node.ts';
+import type { Compiler, Sources } from './sources-node.ts';
 
 /** The name of the global variable that holds the switch. It must be set before the copy is loaded. */
 export const SWITCH = 'lockstepMutants';
@@ -19,6 +22,7 @@ interface Schemata {
 }
 
 interface Site extends Span {
+  readonly file: string;
   readonly number: number;
   readonly isBlock: boolean;
   /** The mutants at this site, each with its version of the site's code. */
@@ -35,27 +39,22 @@ export function schemataOf(
   mutants: readonly GeneratedMutant[],
   isShadowed: boolean = true,
 ): Schemata {
-  const found = new Map<string, { readonly file: string; readonly site: Site }>();
+  const found = new Map<string, Site>();
   const sites = mutants.map((mutant, n) => {
     const { start, end } = mutant.site;
     const key = `${mutant.file} ${start} ${end}`;
-    const known = found.get(key) ?? { file: mutant.file, site: { ...mutant.site, number: found.size, variants: [] } };
-    found.set(key, known);
-    known.site.variants.push({ mutant: n, text: variantOf(sources.texts.get(mutant.file) ?? '', mutant) });
-    return known.site.number;
+    const site = getOrCompute(found, key, () => ({ ...mutant.site, file: mutant.file, number: found.size, variants: [] }));
+    site.variants.push({ mutant: n, text: variantOf(sources.texts.get(mutant.file) ?? '', mutant) });
+    return site.number;
   });
   // Caches are also disabled in files without mutants, because they may store results of the mutated code.
   const withCaches = [...sources.texts].filter(([, text]) => isShadowed && text.includes('new WeakMap')).map(([file]) => file);
   const files = [...new Set([...mutants.map((m) => m.file), ...withCaches])];
   const [first, ...also] = files.map((file): TextEdit => {
     const find = sources.texts.get(file) ?? '';
-    const here = [...found.values()].filter((s) => s.file === file).map((s) => s.site);
-    return {
-      file,
-      find,
-      at: 0,
-      replace: `${isShadowed ? `const ${SWITCH} = globalThis.${SWITCH};\n${DISABLE_CACHES}\n` : ''}${withSwitches(ts, file, find, here)}`,
-    };
+    const here = [...found.values()].filter((s) => s.file === file);
+    const prelude = isShadowed ? `const ${SWITCH} = globalThis.${SWITCH};\n${DISABLE_CACHES}\n` : '';
+    return { file, find, at: 0, replace: prelude + withSwitches(ts, file, find, here) };
   });
   if (mutants.length === 0 || first === undefined) throw new Error('without mutants there are no schemata');
   const cacheUses = new Map(withCaches.map((file) => [file, cacheUsesIn(ts, file, sources.texts.get(file) ?? '')]));

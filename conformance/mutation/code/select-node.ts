@@ -4,13 +4,13 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isDefault } from '../../runner/index.ts';
-import { packageRoot } from '../../runner/index-node.ts';
-import { counted } from '../../support/index.ts';
+import { type Place, packageRoot } from '../../runner/index-node.ts';
+import { counted, INTERRUPTED } from '../../support/index.ts';
 import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
-import { type Bound, type Catalogue, type Equivalent, type KnownMutants, type Mutant, modelsFor } from '../catalogue.ts';
+import { type Bound, type Catalogue, type KnownMutants, type Mutant, modelsFor } from '../catalogue.ts';
 import { changedLines } from '../changes-node.ts';
 import { locate } from '../edit.ts';
-import type { MutantReport } from '../verdict.ts';
+import { type MutantReport, untriedReport } from '../verdict.ts';
 import { mutantCache } from './cache-node.ts';
 import type { GeneratedMutant } from './generate.ts';
 import { runMutants } from './run-node.ts';
@@ -41,7 +41,7 @@ export interface MutationResult {
   readonly selected?: readonly string[];
   /** Names the code that could not be mutated. */
   readonly notes?: readonly string[];
-  readonly places: readonly (readonly [id: string, place: { readonly file: string; readonly line: number }])[];
+  readonly places: readonly (readonly [id: string, place: Place])[];
 }
 
 /** Follows a run. */
@@ -90,9 +90,15 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
   watcher.onSelected(all.length);
   const reports: MutantReport[] = [];
   for (const { catalogue, mutants, usual } of selections) {
-    const sources = cache && (await readSources(packageRoot(), catalogue));
-    const found = await runMutants(catalogue, {
-      ...(cache && sources && { sources, cache: mutantCache(cache, sources, [catalogue]) }),
+    if (watcher.signal.aborted) {
+      reports.push(...mutants.map((mutant) => untriedReport(mutant, INTERRUPTED)));
+      continue;
+    }
+    const sources = await readSources(packageRoot(), catalogue);
+    const found = await runMutants({
+      protocol: catalogue.protocol,
+      sources,
+      cache: cache && mutantCache(cache, sources, [catalogue]),
       root: packageRoot(),
       program,
       models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
@@ -107,7 +113,7 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
     });
     reports.push(...found);
   }
-  return { reports, generated: [], places: placesOf(all, reports) };
+  return { reports, generated: [], places: all.map((mutant) => [mutant.id, placeOf(mutant)]) };
 }
 
 /** Code from which mutants are generated, with its models and its lists of mutants that no model catches. */
@@ -168,22 +174,16 @@ export async function runGenerated(targets: readonly Target[], request: Request,
     surveyed.push({ all: generated.mutants.map(located), elsewhere: elsewhere.map(located) });
   }
   const places = [...chosen].map(({ id, file, line }) => [id, { file: resolve(root, file), line }] as const);
-  const notes =
-    chosen.size > 0 || request.shard !== undefined
-      ? []
-      : [`No kind of mutant applies to the ${request.since === undefined ? 'code' : `code that changed since ${request.since}`}.`];
+  const scope = request.since === undefined ? 'code' : `code that changed since ${request.since}`;
+  const notes = chosen.size > 0 || request.shard !== undefined ? [] : [`No kind of mutant applies to the ${scope}.`];
   return { reports, generated: surveyed, notes, places, selected: wanted.map(({ id }) => id) };
 }
 
-/** The lines that the reported bugs of a catalogue change. */
-function placesOf(mutants: readonly Mutant[], reports: readonly MutantReport[]): MutationResult['places'] {
-  return reports.flatMap(({ id }) => {
-    const mutant = mutants.find((m) => m.id === id);
-    if (mutant === undefined) return [];
-    const file = join(packageRoot(), mutant.file);
-    const text = readFileSync(file, 'utf8');
-    return [[id, { file, line: text.slice(0, locate(mutant, mutant, text).start).split('\n').length }] as const];
-  });
+/** The line that a bug of a catalogue changes. */
+function placeOf(mutant: Mutant): Place {
+  const file = join(packageRoot(), mutant.file);
+  const text = readFileSync(file, 'utf8');
+  return { file, line: text.slice(0, locate(mutant, mutant, text).start).split('\n').length };
 }
 
 /** The named model, or else the small models followed by the default ones. */
@@ -215,10 +215,9 @@ export function withReasons(
   const gone = [...equivalent, ...surviving].map((known) => known.id).filter((id) => !ids.has(id));
   if (gone.length > 0)
     throw usageError(`The lists of mutants of the code are out of date: the current source does not produce ${gone.join(', ')}`);
-  const reasons = (known: readonly Equivalent[]): ReadonlyMap<string, string> => new Map(known.map(({ id, reason }) => [id, reason]));
-  const [equal, beyond] = [reasons(equivalent), reasons(surviving)];
   return mutants.map((mutant) => {
-    const [why, reason] = [equal.get(mutant.id), beyond.get(mutant.id)];
+    const why = equivalent.find(({ id }) => id === mutant.id)?.reason;
+    const reason = surviving.find(({ id }) => id === mutant.id)?.reason;
     if (why !== undefined) return { ...mutant, why, control: true };
     return reason === undefined ? mutant : { ...mutant, reason };
   });

@@ -1,10 +1,11 @@
 /** Decides whether the imports of a user's code show everything that it depends on. `review` and `--cache` skip work only if they do. */
 import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import type { Node } from 'typescript';
 import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
 import { decodeText, messageOf } from '../../support/index.ts';
 import { BUILT, distDigest, type Inputs, inputsOf, pathIn } from '../../support/index-node.ts';
-import { type Compiler, loadCompiler, type Node } from './sources-node.ts';
+import { type Compiler, loadCompiler } from './sources-node.ts';
 
 /** The globals through which a module can reach files, the environment, the clock, or state that other modules share. */
 const GLOBALS: ReadonlySet<string> = new Set(

@@ -22,7 +22,6 @@ import {
   search,
 } from '../../runner/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { AnySubject } from '../catalogue.ts';
 import type { Caught, SharedFinding } from '../verdict.ts';
 import { differenceText, type Finding, findingOf } from './judge.ts';
 
@@ -240,16 +239,6 @@ const MAX_COMPARISONS = { fresh: 60, repeated: 30 };
 /** Ends a search early, because it has caught all its mutants. */
 class AllCaught extends Error {}
 
-/** Searches a model with the original code, whose functions must be wrapped by `shadows`. @throws TlaError */
-export function walkWithAll(
-  kept: KeptProgram,
-  subject: AnySubject,
-  shadows: Shadows,
-  options: SearchOptions,
-): Finding & { readonly shared: SharedFinding } {
-  return subject.open((typed) => new SharedWalk(kept, typed.mutant, shadows, options).run());
-}
-
 /** One mutant, bound to the specification. */
 interface Trial<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
@@ -257,41 +246,39 @@ interface Trial<S, A extends Tagged> {
   readonly tries: Record<keyof typeof MAX_COMPARISONS, number>;
 }
 
-class SharedWalk<S, A extends Tagged> {
-  private readonly kept: KeptProgram;
+/** Searches a model with the original code, whose functions must be wrapped by `shadows`. */
+export class SharedWalk<S, A extends Tagged> {
   private readonly binding: Binding<S, A>;
   private readonly shadows: Shadows;
-  private readonly options: SearchOptions;
   private readonly trials: Map<number, Trial<S, A>> = new Map();
   private readonly killed: Caught[] = [];
   private readonly open: Set<number> = new Set();
   private pairs = 0;
 
-  constructor(kept: KeptProgram, binding: Binding<S, A>, shadows: Shadows, options: SearchOptions) {
-    this.kept = kept;
+  constructor(binding: Binding<S, A>, shadows: Shadows) {
     this.binding = binding;
     this.shadows = shadows;
-    this.options = options;
   }
 
-  run(): Finding & { readonly shared: SharedFinding } {
+  /** @throws TlaError */
+  run(kept: KeptProgram, options: SearchOptions): Finding {
     const { shadows, killed, open } = this;
-    const finding = this.search();
+    const finding = this.search(kept, options);
     return { ...finding, shared: { killed, met: shadows.met(), open: [...open, ...shadows.suspects.keys(), ...shadows.fixed] } };
   }
 
-  private search(): Finding {
+  private search(kept: KeptProgram, options: SearchOptions): Finding {
     try {
-      const result = this.kept.run((program) => {
+      const result = kept.run((program) => {
         // The program may have been recompiled, which invalidates the trials that were bound to the old one.
         this.trials.clear();
-        return search(program, this.binding, this.options, (pair, path) => this.examine(program, pair, path));
+        return search(program, this.binding, options, (pair, path) => this.examine(program, pair, path));
       });
       // A difference in the original code kills no mutant.
       return result.divergence === undefined ? findingOf(result) : { ...findingOf(result), verdict: 'incomplete' };
     } catch (error) {
       if (!(error instanceof AllCaught)) throw error;
-      return { verdict: 'identical', by: undefined, depth: 0, states: this.pairs, violation: undefined, message: undefined };
+      return { verdict: 'identical', depth: 0, states: this.pairs };
     }
   }
 

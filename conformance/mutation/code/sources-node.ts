@@ -8,29 +8,9 @@ import { pathToFileURL } from 'node:url';
 import type { TsConfigJson } from 'get-tsconfig';
 import type { CompilerOptions, Node, SourceFile, TypeChecker } from 'typescript';
 import { definesClassFields, type Resolve, readTsconfig, resolverFor } from '../../runner/index-node.ts';
-import { decodeText } from '../../support/index.ts';
+import { decodeText, getOrCompute } from '../../support/index.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
 import { MutationSetupError } from '../verdict.ts';
-
-/** The types of syntax nodes. */
-export type {
-  BinaryExpression,
-  BindingName,
-  Block,
-  CallExpression,
-  ClassElement,
-  ExportDeclaration,
-  Expression,
-  Identifier,
-  ImportDeclaration,
-  Node,
-  ObjectLiteralExpression,
-  ParameterDeclaration,
-  PropertyAccessExpression,
-  SourceFile,
-  Type,
-  TypeChecker,
-} from 'typescript';
 
 export type Compiler = typeof import('typescript');
 
@@ -100,7 +80,8 @@ function classOptions(options: TsConfigJson.CompilerOptions): CompilerOptions {
 function copyName(path: string, texts: Sources['texts']): string {
   const text = texts.get(path) ?? '';
   const isCommonJs = /\.c[jt]s$/.test(path) || (path.endsWith('.js') && !/^\s*(import|export)\b(?!\s*\()/m.test(text));
-  return path.replaceAll('../', '_parent/').replace(/\.[cm]?[jt]s$/, isCommonJs ? '.cjs' : /\.m[jt]s$/.test(path) ? '.mjs' : '.js');
+  const moduleSuffix = /\.m[jt]s$/.test(path) ? '.mjs' : '.js';
+  return path.replaceAll('../', '_parent/').replace(/\.[cm]?[jt]s$/, isCommonJs ? '.cjs' : moduleSuffix);
 }
 
 /**
@@ -161,8 +142,7 @@ export function typedProgram(
   host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
   host.getSourceFile = (name, version) => {
     if (!/\.d\.[cm]?ts$/.test(name)) return files.get(name) ?? read(name, version);
-    if (!declarations.has(name)) declarations.set(name, read(name, version));
-    return declarations.get(name);
+    return getOrCompute(declarations, name, () => read(name, version));
   };
   return {
     checker: ts.createProgram([...files.keys()], options, host).getTypeChecker(),

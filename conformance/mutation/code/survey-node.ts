@@ -3,9 +3,9 @@
  * reaches. Each of those mutants is then checked alone, in a copy of its own.
  */
 
-import { getOrCompute, INTERRUPTED } from '../../support/index.ts';
+import { INTERRUPTED, sumOf } from '../../support/index.ts';
 import type { Catalogue, Mutant } from '../catalogue.ts';
-import { type MutantReport, MutationSetupError } from '../verdict.ts';
+import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
 import { type GeneratedMutant, generate, type Scope } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
 import { schemataOf } from './schemata.ts';
@@ -75,52 +75,86 @@ export async function survey(
   stages: readonly (readonly Asked[])[],
   { trustKnown, onKilled, ...options }: SurveyOptions,
 ): Promise<Survey> {
-  const { entry, exportsBindings } = project;
+  const { exportsBindings } = project;
   const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants, !exportsBindings);
-  const known = new Findings(mutants, chosen, onKilled);
+  // Only the chosen mutants get a verdict. The other mutants show which functions the models run.
+  const all = mutants.map((mutant, number): Candidate => ({ mutant, number, met: [], left: [] }));
+  const candidates = all.filter(({ mutant }) => chosen(mutant));
+  const alive = (): readonly Candidate[] => candidates.filter(({ killed }) => killed === undefined);
   const common = { ...options, sources, exportsBindings };
   const originals: MutantReport[] = [];
 
+  const kill = (candidate: Candidate, report: MutantReport): void => {
+    candidate.killed = report;
+    onKilled?.(report);
+  };
+
+  const addShared = (place: Place, { shared, states }: MutantReport): void => {
+    for (const n of shared?.met ?? []) all[n]?.met.push(place);
+    for (const n of shared?.open ?? []) all[n]?.left.push(place);
+    for (const { mutant: n, by, depth } of shared?.killed ?? []) {
+      const candidate = all[n];
+      if (candidate === undefined || candidate.killed !== undefined) continue;
+      kill(candidate, { ...aliveReport(candidate.mutant, by, [nameOf(place)]), verdict: 'killed', depth, states });
+    }
+  };
+
+  const addSingle = ({ prefix }: Asked, found: MutantReport): void => {
+    const candidate = all.find(({ mutant }) => mutant.id === found.id);
+    if (candidate === undefined) throw new Error(`internal: there is no mutant ${found.id}`);
+    const report = { ...found, models: found.models.map((model) => `${prefix}${model}`), reason: candidate.mutant.reason };
+    candidate.cached ??= report.cached;
+    if (report.verdict === 'killed' || report.unloadable === true) kill(candidate, report);
+    else if (report.verdict === 'incomplete') candidate.undecided = report;
+  };
+
   const runOriginal = async (bound: Asked): Promise<void> => {
-    const runs = bound.models.map((id): Mutant => ({ ...copy, id, title: 'the original code', why: '', breaks: '', control: true }));
-    const reports = await runMutants(
-      { entry, protocol: bound.protocol },
-      {
-        ...common,
-        // The original always runs, because its speed on this host sets the limits for the mutants.
-        cache: undefined,
-        mutants: runs,
-        models: (run) => [run.id],
-        together: () => ({ sites, ofMemory, alive: known.alive() }),
-        onReport: (report) => report.verdict === 'equivalent' && known.addShared(bound, report),
-      },
-    );
+    const reports = await runMutants({
+      ...common,
+      protocol: bound.protocol,
+      // The original always runs, because its speed on this host sets the limits for the mutants.
+      cache: undefined,
+      mutants: bound.models.map((id) => ({ ...copy, id, title: 'the original code', why: '', breaks: '', control: true })),
+      models: (run) => [run.id],
+      together: () => ({ sites, ofMemory, alive: alive().map(({ number }) => number) }),
+      onReport: (report) => report.verdict === 'equivalent' && addShared({ bound, model: report.id }, report),
+    });
     if (!options.signal.aborted) requireOriginalPasses(bound, reports);
     originals.push(...reports);
   };
 
-  const runAlone = async (bound: Asked, models: readonly string[]): Promise<void> => {
+  const runAlone = async (bound: Asked, asked: readonly string[]): Promise<void> => {
     const limits = {
-      seconds: Math.ceil(DURATION.seconds + DURATION.times * originals.reduce((sum, r) => sum + r.seconds, 0)),
+      seconds: Math.ceil(DURATION.seconds + DURATION.times * sumOf(originals, (r) => r.seconds)),
       silence: Math.ceil(SILENCE.seconds + SILENCE.times * Math.max(0, ...originals.map((r) => r.silence ?? 0))),
       megabytes: MEGABYTES,
     };
-    const open = known.open(bound, models);
-    const onReport = (report: MutantReport): void => known.addSingle(bound, report);
-    await runMutants(
-      { entry, protocol: bound.protocol },
-      { ...common, limits, mutants: [...open.keys()], models: (mutant) => open.get(mutant) ?? [], onReport },
-    );
+    const open = new Map<Mutant, readonly string[]>();
+    for (const { mutant, left } of alive()) {
+      const here = left.filter((place) => place.bound === bound && asked.includes(place.model)).map(({ model }) => model);
+      if (here.length > 0) open.set(mutant, here);
+    }
+    const models = (mutant: Mutant): readonly string[] => open.get(mutant) ?? [];
+    const onReport = (report: MutantReport): void => addSingle(bound, report);
+    await runMutants({ ...common, protocol: bound.protocol, limits, mutants: [...open.keys()], models, onReport });
   };
 
   for (const asked of stages) {
     for (const bound of asked) await runOriginal(bound);
-    if (trustKnown === true) known.spareKnown();
+    if (trustKnown === true) all.forEach(spareIfKnown);
     // A single model of any binding may catch a mutant, so the first model of each binding is tried before the others.
     for (const bound of asked) await runAlone(bound, bound.models.slice(0, 1));
     for (const bound of asked) await runAlone(bound, bound.models.slice(1));
   }
-  return options.signal.aborted ? known.interrupted() : known.survey();
+  if (options.signal.aborted) return { judged: candidates.map(interruptedReport), unseen: [], elsewhere: [] };
+  const functionOf = ({ file, within }: GeneratedMutant): string => `${file} ${within}`;
+  const functions = new Set(all.filter(({ met }) => met.length > 0).map(({ mutant }) => functionOf(mutant)));
+  const unseen = alive().flatMap(({ mutant, met }) => (met.length === 0 ? [mutant] : []));
+  return {
+    judged: candidates.flatMap((one) => one.killed ?? one.undecided ?? identicalReport(one) ?? []),
+    unseen: unseen.filter((mutant) => functions.has(functionOf(mutant))),
+    elsewhere: unseen.filter((mutant) => !functions.has(functionOf(mutant))),
+  };
 }
 
 /** Throws if the original code failed, because its differences would be blamed on the mutants. */
@@ -149,119 +183,43 @@ interface Place {
   readonly model: string;
 }
 
-class Findings {
-  private readonly mutants: readonly GeneratedMutant[];
-  private readonly onKilled: SurveyOptions['onKilled'];
-  private readonly chosen: readonly number[];
-  /** Reports by mutant number. `alone` has the mutants whose separate check was incomplete. */
-  private readonly killed: Map<number, MutantReport> = new Map();
-  private readonly alone: Map<number, MutantReport> = new Map();
-  /** For each mutant, the models that reach it, and the models in which it must be checked alone. */
-  private readonly met: Map<number, Place[]> = new Map();
-  private readonly left: Map<number, Place[]> = new Map();
-  private readonly cached: Set<number> = new Set();
+/** What is known about one mutant. */
+interface Candidate {
+  readonly mutant: GeneratedMutant;
+  readonly number: number;
+  /** The models that reach it. */
+  met: Place[];
+  /** The models in which it must be checked alone. */
+  left: Place[];
+  killed?: MutantReport;
+  /** The report of a separate check that was incomplete. */
+  undecided?: MutantReport;
+  cached?: true | undefined;
+}
 
-  /** Only the `chosen` mutants get a verdict. The other mutants show which functions the models run. */
-  constructor(mutants: readonly GeneratedMutant[], chosen: (mutant: GeneratedMutant) => boolean, onKilled: SurveyOptions['onKilled']) {
-    this.onKilled = onKilled;
-    this.mutants = mutants;
-    this.chosen = mutants.flatMap((mutant, n) => (chosen(mutant) ? [n] : []));
-  }
+/** For each binding, leaves a listed mutant open only in the first model. The other open models no longer count as having checked it. */
+function spareIfKnown(candidate: Candidate): void {
+  const { mutant, met, left } = candidate;
+  if (mutant.control !== true && mutant.reason === undefined) return;
+  candidate.left = left.filter((place, k) => left.findIndex(({ bound }) => bound === place.bound) === k);
+  const checked = met.filter((place) => !left.includes(place) || candidate.left.includes(place));
+  if (checked.length > 0) candidate.met = checked;
+}
 
-  /** Returns the numbers of the chosen mutants that no model has caught. */
-  alive(): readonly number[] {
-    return this.chosen.filter((n) => !this.killed.has(n));
-  }
+/** A mutant that is still alive is undecided, because a model that did not run might have reached or killed it. */
+function interruptedReport({ mutant, killed }: Candidate): MutantReport {
+  return killed ?? { ...untriedReport(mutant, INTERRUPTED), reason: mutant.reason };
+}
 
-  /** Returns the mutants that must be checked alone in some of the `asked` models, each with those models. */
-  open(bound: Asked, asked: readonly string[]): ReadonlyMap<Mutant, readonly string[]> {
-    const entries = this.alive().flatMap((n): readonly (readonly [Mutant, readonly string[]])[] => {
-      const mutant = this.mutants[n];
-      const here = (this.left.get(n) ?? []).filter((place) => place.bound === bound);
-      const models = here.map((place) => place.model).filter((model) => asked.includes(model));
-      return mutant === undefined || models.length === 0 ? [] : [[mutant, models]];
-    });
-    return new Map(entries);
-  }
-
-  /** For each binding, leaves a listed mutant open only in the first model. The other open models no longer count as having checked it. */
-  spareKnown(): void {
-    for (const [n, places] of this.left) {
-      const mutant = this.mutants[n];
-      if (mutant?.control !== true && mutant?.reason === undefined) continue;
-      const first = places.filter((place, k) => places.findIndex(({ bound }) => bound === place.bound) === k);
-      const isSpared = (place: Place): boolean => places.includes(place) && !first.includes(place);
-      const checked = this.met.get(n)?.filter((place) => !isSpared(place));
-      this.left.set(n, first);
-      if (checked !== undefined && checked.length > 0) this.met.set(n, checked);
-    }
-  }
-
-  /** Records the results of a search with all mutants. */
-  addShared(bound: Asked, { shared, id: model, states }: MutantReport): void {
-    const place = { bound, model };
-    for (const n of shared?.met ?? []) getOrCompute(this.met, n, () => []).push(place);
-    for (const n of shared?.open ?? []) getOrCompute(this.left, n, () => []).push(place);
-    for (const { mutant: n, by, depth } of shared?.killed ?? []) {
-      const mutant = this.mutants[n];
-      if (mutant === undefined || this.killed.has(n)) continue;
-      this.kill(n, { ...aliveReport(mutant, by, [nameOf(place)]), verdict: 'killed', depth, states });
-    }
-  }
-
-  /** Records the result for a mutant that was checked alone. */
-  addSingle({ prefix }: Asked, found: MutantReport): void {
-    const n = this.mutants.findIndex((m) => m.id === found.id);
-    const reason = this.mutants[n]?.reason;
-    const report = { ...found, models: found.models.map((model) => `${prefix}${model}`), reason };
-    if (report.cached) this.cached.add(n);
-    if (report.verdict === 'killed' || report.unloadable === true) this.kill(n, report);
-    else if (report.verdict === 'incomplete') this.alone.set(n, report);
-  }
-
-  private kill(n: number, report: MutantReport): void {
-    this.killed.set(n, report);
-    this.onKilled?.(report);
-  }
-
-  /** A mutant that is still alive is undecided, because a model that did not run might have reached or killed it. */
-  interrupted(): Survey {
-    const judged = this.chosen.flatMap((n): readonly MutantReport[] => {
-      const mutant = this.mutants[n];
-      if (mutant === undefined) return [];
-      return [this.killed.get(n) ?? { ...aliveReport(mutant, undefined, []), verdict: 'incomplete', message: INTERRUPTED }];
-    });
-    return { judged, unseen: [], elsewhere: [] };
-  }
-
-  survey(): Survey {
-    const { mutants, killed, met } = this;
-    const functionOf = (m: GeneratedMutant | undefined): string => `${m?.file} ${m?.within}`;
-    const functions = new Set([...met.keys()].map((n) => functionOf(mutants[n])));
-    const unseen = this.alive()
-      .filter((n) => !met.has(n))
-      .flatMap((n) => mutants[n] ?? []);
-    return {
-      judged: this.chosen.flatMap((n) => killed.get(n) ?? this.alone.get(n) ?? this.same(n) ?? []),
-      unseen: unseen.filter((m) => functions.has(functionOf(m))),
-      elsewhere: unseen.filter((m) => !functions.has(functionOf(m))),
-    };
-  }
-
-  /** Returns the report on a mutant that no model caught, or `undefined` if no model reaches it. */
-  private same(n: number): MutantReport | undefined {
-    const mutant = this.mutants[n];
-    const models = (this.met.get(n) ?? []).map(nameOf);
-    if (mutant === undefined || models.length === 0) return undefined;
-    return { ...aliveReport(mutant, `lockstep: identical (${models.join(', ')})`, models), ...(this.cached.has(n) && { cached: true }) };
-  }
+/** Returns the report on a mutant that no model caught, or `undefined` if no model reaches it. */
+function identicalReport({ mutant, met, cached }: Candidate): MutantReport | undefined {
+  const models = met.map(nameOf);
+  return met.length === 0 ? undefined : { ...aliveReport(mutant, `lockstep: identical (${models.join(', ')})`, models), cached };
 }
 
 /** The report of a mutant that has behaved like the original in these models. */
 export function aliveReport(mutant: GeneratedMutant, by: string | undefined, models: readonly string[]): MutantReport {
-  const { id, title, control = false, reason } = mutant;
-  const unmeasured = { depth: undefined, states: 0, violation: undefined, seconds: 0, message: undefined };
-  return { id, title, control, reason, verdict: control ? 'equivalent' : 'survived', by, models, ...unmeasured };
+  return { ...untriedReport(mutant), reason: mutant.reason, verdict: mutant.control ? 'equivalent' : 'survived', by, models };
 }
 
 function nameOf({ bound, model }: Place): string {

@@ -1,7 +1,7 @@
 /** The questions that the mutation operators ask the type checker. */
 
-import { type Context, textOf } from './operator.ts';
-import type { CallExpression, Node, ParameterDeclaration, Type } from './sources-node.ts';
+import type { CallExpression, Node, ParameterDeclaration, Type } from 'typescript';
+import type { Context } from './operator.ts';
 
 /** Returns whether each type is assignable to the other. An unknown type equals no type. */
 export function isSameType({ ts, checker }: Context, a: Type, b: Type): boolean {
@@ -40,7 +40,7 @@ export function calleeOf({ ts, checker }: Context, call: CallExpression): Callee
   if (checker.getSymbolAtLocation(call.expression)?.valueDeclaration?.getSourceFile().isDeclarationFile) return undefined;
   const node = checker.getResolvedSignature(call)?.declaration;
   if (node === undefined || ts.isJSDocSignature(node) || node.getSourceFile().isDeclarationFile) return undefined;
-  return { node, parameters: node.parameters, returns: node.type === undefined ? '' : textOf(node.type) };
+  return { node, parameters: node.parameters, returns: node.type?.getText() ?? '' };
 }
 
 /** Returns the other functions in scope whose name is `wanted`, and that have the same type as the function of a call. */

@@ -5,6 +5,7 @@
 
 import { counted, sumOf } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
+import { untriedReport } from '../verdict.ts';
 import type { SpecMutant } from './mutants.ts';
 import { type CheckedModel, Original, type Outcome } from './original.ts';
 import { ASSERTION, EVALUATION_ERROR, type Path, type SpecReport } from './report.ts';
@@ -33,6 +34,7 @@ const SLOWDOWN = 5;
 /** One search of each open mutant in one model. */
 interface Round {
   readonly model: number;
+  readonly checked: CheckedModel;
   readonly states: number;
   readonly isLast: boolean;
 }
@@ -90,12 +92,11 @@ class Judge {
   run(): void {
     const rounds = this.rounds(VERDICT_LIMIT);
     const isOpen = ({ noticedBy }: Entry, { verdict }: Trial): boolean => noticedBy.size === 0 && verdict === 'open';
-    this.each(rounds, isOpen, (entry, trial, round) => this.decide(entry, trial, round));
     // The searches that were stopped early get more time.
-    for (const patience of [GROWTH, GROWTH ** 2]) {
+    for (const patience of [1, GROWTH, GROWTH ** 2]) {
       this.patience = patience;
-      const last = rounds.filter(({ isLast }) => isLast);
-      this.each(last, isOpen, (entry, trial, round) => this.decide(entry, trial, round));
+      const due = rounds.filter(({ isLast }) => isLast || patience === 1);
+      this.each(due, isOpen, (entry, trial, round) => this.decide(entry, trial, round));
     }
     this.patience = 1;
     if (this.job.verdictsOnly) return;
@@ -108,17 +109,14 @@ class Judge {
 
   /** The rounds of all models, shortest first. */
   private rounds({ factor, least }: typeof VERDICT_LIMIT): readonly Round[] {
-    const all = this.job.models.flatMap(({ distinct }, model) => {
+    const all = this.job.models.flatMap((checked, model) => {
+      const { distinct } = checked;
       const last = this.job.maxStates ?? Math.max(least, factor * distinct);
       const sizes = distinct > FEW_STATES ? [FIRST_STATES] : [];
       for (let states = GROWTH * FIRST_STATES; states < distinct / 2; states *= GROWTH) sizes.push(states);
       // Most survivors have about as many states as the original.
       sizes.push(Math.max(FIRST_STATES, 2 * distinct));
-      return [...sizes.filter((states) => states < last), last].map((states) => ({
-        model,
-        states,
-        isLast: states === last,
-      }));
+      return [...sizes.filter((states) => states < last), last].map((states) => ({ model, checked, states, isLast: states === last }));
     });
     return all.sort((a, b) => a.states - b.states);
   }
@@ -147,12 +145,13 @@ class Judge {
   private decide(entry: Entry, trial: Trial, round: Round): void {
     const { id, kind } = entry.mutant;
     const original = this.original(round);
-    const { distinct } = this.checked(round);
+    const { distinct } = round.checked;
     // A mutant cannot fail before it differs from the original, and comparing the two costs less than a search.
     if (kind !== 'fairness' && !trial.isChanged && trial.compared < distinct) {
       const to = round.isLast || kind === 'init' ? distinct : Math.min(round.states, distinct);
       const change = original.firstChange(id, trial.compared, to, this.seconds({ ...round, states: to }));
-      [trial.compared, trial.isChanged] = [change ?? to, change !== undefined];
+      trial.compared = change ?? to;
+      trial.isChanged = change !== undefined;
       if (!trial.isChanged && to < distinct) return;
     }
     const isSame = trial.compared === distinct;
@@ -195,19 +194,13 @@ class Judge {
   }
 
   private seconds(round: Round): number {
-    const { seconds, distinct } = this.checked(round);
+    const { seconds, distinct } = round.checked;
     return this.patience * (1 + SLOWDOWN * seconds * Math.min(round.states / distinct, VERDICT_LIMIT.factor));
-  }
-
-  private checked({ model }: Round): CheckedModel {
-    const checked = this.job.models[model];
-    if (checked === undefined) throw new Error(`internal: there is no model ${model}`);
-    return checked;
   }
 
   private original(round: Round): Original {
     const known = this.originals[round.model];
-    const original = known === undefined || known.isFull ? new Original(this.checked(round)) : known;
+    const original = known === undefined || known.isFull ? new Original(round.checked) : known;
     this.originals[round.model] = original;
     return original;
   }
@@ -216,8 +209,10 @@ class Judge {
 /** Records the verdict on a mutant that no property noticed. */
 function settle(trial: Trial, found: Path | 'same' | 'unknown' | undefined, isExhaustive: boolean): void {
   trial.search = isExhaustive ? 'exhaustive' : 'ended';
-  trial.verdict = found === 'same' ? 'equivalent' : found === 'unknown' ? 'undecidable' : 'survived';
-  if (found === 'unknown') trial.message = 'no property notices it, but its state graph cannot be compared with that of the original';
+  if (found === 'unknown') {
+    trial.verdict = 'undecidable';
+    trial.message = 'no property notices it, but its state graph cannot be compared with that of the original';
+  } else trial.verdict = found === 'same' ? 'equivalent' : 'survived';
   if (typeof found === 'object') trial.path = found;
 }
 
@@ -239,14 +234,11 @@ function reportOf({ mutant, trials, noticedBy, seconds }: Entry, models: readonl
   const soFar = states === 0 ? common.message : `no property noticed it in the first ${counted(states, 'state')}`;
   if (open !== undefined) return { ...common, message: open.message ?? soFar };
   const survived = having('survived');
-  if (survived.length === 0) return { ...common, verdict: 'equivalent', by: equivalence(mutant), message: undefined };
+  const equivalence = mutant.kind === 'fairness' ? 'the other conditions imply this one' : 'it has the same state graph';
+  if (survived.length === 0) return { ...common, verdict: 'equivalent', by: equivalence, message: undefined };
   const by = isExhaustive ? 'no property notices it' : `no property notices it in the first ${counted(states, 'state')}`;
   const path = survived.map((trial) => trial.path).sort((a, b) => rankOf(a) - rankOf(b))[0];
   return { ...common, verdict: 'survived', by, message: undefined, path };
-}
-
-function equivalence({ kind }: SpecMutant): string {
-  return kind === 'fairness' ? 'the other conditions imply this one' : 'it has the same state graph';
 }
 
 /** A short path to a new state explains a survivor best. */
@@ -256,7 +248,6 @@ function rankOf(path: Path | undefined): number {
 }
 
 /** The report of a mutant before any search. */
-export function undecided({ id, title }: SpecMutant): SpecReport {
-  const nothing = { by: undefined, depth: undefined, violation: undefined, models: [], states: 0, seconds: 0 };
-  return { id, title, control: false, verdict: 'incomplete', ...nothing, message: 'it was not tried', noticedBy: {}, isExhaustive: false };
+export function undecided(mutant: SpecMutant): SpecReport {
+  return { ...untriedReport(mutant, 'it was not tried'), noticedBy: {}, isExhaustive: false };
 }

@@ -12,7 +12,8 @@ import {
   writtenText,
   type X,
 } from '../../checker/index.ts';
-import { fingerprint } from '../../support/index.ts';
+import { getOrCompute } from '../../support/index.ts';
+import { changeHash } from '../verdict.ts';
 import { definitionsOf, type Site, sitesOf } from './sites.ts';
 import { operandPlaces } from './written.ts';
 
@@ -74,10 +75,8 @@ export class Mutants {
     const isSite = (x: X): boolean => isSame(x, site.x) || (site.k === 'fairness' && standsFor(x, site.x, definitionOf));
     // Each replacement is made once, because one for Init adds constants.
     const replaced = new Map<X, X>();
-    const mutated = new Rewriter((x) => {
-      if (isSite(x) && !replaced.has(x)) replaced.set(x, replacementOf(x, site, model, starts));
-      return replaced.get(x);
-    }, definitionOf);
+    const edit: Edit = (x) => (isSite(x) ? getOrCompute(replaced, x, () => replacementOf(x, site, model, starts)) : undefined);
+    const mutated = new Rewriter(edit, definitionOf);
     const inFormula = <T extends { readonly x: X }>(formula: T): T => ({ ...formula, x: mutated.expression(formula.x) });
     if (site.k === 'init') return { ...model, values, init: model.init && inFormula(model.init) };
     const fairness = model.fairness.map((x) => mutated.expression(x));
@@ -129,7 +128,8 @@ function distinct(sites: readonly Site[]): readonly Site[] {
   const byChange = new Map<string, Site>();
   for (const site of sites) {
     const { source, line, col, endLine, endCol } = placeOf(site);
-    const how = site.k === 'comparison' ? site.isWeakened : site.k === 'condition' ? 'guard' : site.k;
+    const kind = site.k === 'condition' ? 'guard' : site.k;
+    const how = site.k === 'comparison' ? site.isWeakened : kind;
     const key = [source.path, line, col, endLine, endCol, how].join(' ');
     if (!byChange.has(key) || site.k === 'guard') byChange.set(key, site);
   }
@@ -143,32 +143,20 @@ function placeOf(site: Site): Loc {
   return (update ?? site.x).loc;
 }
 
-/** @param seen counts the equal changes in each definition, which get different ids */
 function describe(site: Site, place: Loc, model: Model, seen: Map<string, number>): SpecMutant {
   const { within, k: kind } = site;
   const text = writtenText(placeOf(site));
   const module = place.source.path.replace(/^.*[/\\]|\.tla$/gi, '');
   const title = `${within} ${changeText(site, text, model)}`;
-  const what = `${module}\n${within}\n${kind === 'guard' ? text : `${text}\n${title}`}`;
-  const nth = seen.get(what) ?? 0;
-  seen.set(what, nth + 1);
-  const id = `${within}-${fingerprint(`${what}\n${nth}`)}`;
+  const id = `${within}-${changeHash(seen, [module, within, text, ...(kind === 'guard' ? [] : [title])])}`;
   return { id, kind, title, text, module, file: place.source.path, line: place.line, column: place.col, lastLine: place.endLine };
 }
 
 function changeText(site: Site, text: string, { module }: Model): string {
-  switch (site.k) {
-    case 'init':
-      return site.variable === undefined
-        ? `without ${text}`
-        : `lets ${assignedName(site.x) ?? module.variables[site.variable]?.name} start with a later value`;
-    case 'comparison':
-      return `with ${comparisonText(site)} for ${text}`;
-    case 'assignment':
-      return site.update === undefined ? `leaves ${assignedName(site.x)} unchanged` : `without the update ${text}`;
-    default:
-      return `without ${text}`;
-  }
+  if (site.k === 'comparison') return `with ${comparisonText(site)} for ${text}`;
+  if (site.k === 'assignment') return site.update === undefined ? `leaves ${assignedName(site.x)} unchanged` : `without the update ${text}`;
+  if (site.k !== 'init' || site.variable === undefined) return `without ${text}`;
+  return `lets ${assignedName(site.x) ?? module.variables[site.variable]?.name} start with a later value`;
 }
 
 /** The `v` of `v = e` or `v' = e`, as it is written. */

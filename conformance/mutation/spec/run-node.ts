@@ -7,7 +7,7 @@ import { boundsText } from '../../runner/index.ts';
 import { modelInputs } from '../../runner/index-node.ts';
 import { counted, sumOf } from '../../support/index.ts';
 import { answerOf, buildInputs, type PoolWorker, type ResultCache, runInPool, type Shard, shareOf } from '../../support/index-node.ts';
-import { type Changed, changedLines } from '../changes-node.ts';
+import { changedLines } from '../changes-node.ts';
 import { type Job, undecided } from './judge.ts';
 import { acceptedSurvivors } from './known-node.ts';
 import { KINDS, type Kind, Mutants, type SpecMutant } from './mutants.ts';
@@ -80,11 +80,10 @@ export async function mutateSpecification(request: SpecRequest, watcher: SpecWat
   const known = acceptedSurvivors(request.models[0]?.sources.cwd ?? '.', all);
   const hasLiveness = loaded.some(({ model }) => model.liveness.length > 0);
   const wanted = select(all, request);
-  const mutants = shareOf(hasLiveness ? wanted : wanted.filter(({ kind }) => kind !== 'fairness'), request.shard);
+  const relevant = wanted.filter(({ kind }) => hasLiveness || kind !== 'fairness');
+  const mutants = shareOf(relevant, request.shard);
   const notes = [
-    ...(hasLiveness || !wanted.some(({ kind }) => kind === 'fairness')
-      ? []
-      : ['Fairness is not mutated, because no property depends on it.']),
+    ...(relevant.length < wanted.length ? ['Fairness is not mutated, because no property depends on it.'] : []),
     ...(loaded.some((one) => one.mutants.generated > 0) ? ['What the PlusCal translator added, such as pc, is not mutated.'] : []),
     ...known.notes,
   ];
@@ -101,9 +100,8 @@ export async function mutateSpecification(request: SpecRequest, watcher: SpecWat
   const inputs = cache && [buildInputs(cache.cwd), ...loaded.map(({ model, setup }) => modelInputs({ model, sources: setup.sources }))];
   const options = ['mutate specification', maxStates, verdictsOnly, request.models.map(({ sources: _, ...setup }) => setup)];
   const entries = new Map(mutants.map(({ id }) => [id, inputs && cache.entry<SpecReport>([options, id], ...inputs)]));
-  const reports = new Map<string, SpecReport>(
-    [...entries].flatMap(([id, entry]) => (entry?.found === undefined ? [] : [[id, entry.found]])),
-  );
+  const reports = new Map<string, SpecReport>();
+  for (const [id, entry] of entries) if (entry?.found !== undefined) reports.set(id, entry.found);
   const resultOf = (stop: SpecResult['stop']): SpecResult => ({
     mutants,
     selected: wanted.map(({ id }) => id),
@@ -135,18 +133,14 @@ function select(all: readonly SpecMutant[], { models, kinds = KINDS, modules, on
   const absent = modules?.filter((name) => !present.includes(name)) ?? [];
   if (absent.length > 0) throw usageError(`There are no mutants in module ${absent.join(', ')}; there are some in: ${present.join(', ')}`);
   const cwd = models[0]?.sources.cwd ?? '.';
-  const changed = since === undefined ? undefined : changesSince(cwd, since, all);
+  // Git is asked in each folder, because a library may lie outside the current folder.
+  const folders = [...new Set(all.map(({ file }) => dirname(file)))];
+  const changed = since === undefined ? undefined : new Map(folders.map((one) => [one, changedLines(resolve(cwd, one), since)]));
   return all.filter(
     ({ id, kind, module, file, line, lastLine }) =>
       (only?.includes(id) ?? (kinds.includes(kind) && (modules?.includes(module) ?? true))) &&
       (changed?.get(dirname(file))?.(basename(file), line, lastLine) ?? true),
   );
-}
-
-/** The changed lines of each folder, because a library may lie outside the current folder. @throws TlaError `usage` */
-function changesSince(cwd: string, revision: string, mutants: readonly SpecMutant[]): ReadonlyMap<string, Changed> {
-  const folders = new Set(mutants.map(({ file }) => dirname(file)));
-  return new Map([...folders].map((folder) => [folder, changedLines(resolve(cwd, folder), revision)]));
 }
 
 /** @returns undefined if the user interrupts the check @throws TlaError */

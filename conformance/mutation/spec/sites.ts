@@ -31,7 +31,7 @@ export type Site = { readonly x: X; readonly within: string; readonly conjunct?:
 );
 
 /** Whether making an expression true more often makes its guard true more often (1), less often (-1), or either (0). */
-type Polarity = 1 | 0 | -1;
+type Polarity = number;
 
 /** `isGuard` holds while only conjunctions and calls lie between the expression and its action. */
 interface Position {
@@ -104,7 +104,7 @@ class SiteFinder {
       else if (isConjunct && parts?.isConjunction !== true) this.sites.push({ k: 'guard', x, within });
     }
     if (parts !== undefined) {
-      for (const value of parts.values) this.value(value, within);
+      for (const value of parts.values ?? []) this.value(value, within);
       if (!parts.isConjunction) return common(parts.branches.map((part) => this.action(part, within, assigned, false)));
       return parts.branches.reduce((before, part, i) => this.action(part, within, before, this.isWritten(x, i, 'guard', within)), assigned);
     }
@@ -180,12 +180,7 @@ class SiteFinder {
     const tested = testedPartsOf(x);
     forEachChild(x, (part) => {
       const sign = tested.get(part) ?? 0;
-      this.condition(part, {
-        within,
-        polarity: polarity === 0 || sign === 0 ? 0 : polarity === sign ? 1 : -1,
-        isConjunct: false,
-        isGuard: false,
-      });
+      this.condition(part, { within, polarity: polarity * sign, isConjunct: false, isGuard: false });
     });
   }
 
@@ -214,14 +209,8 @@ class SiteFinder {
     // Inside a definition that gets the variable as an argument, an assignment looks like a test.
     const isPassed = x.k === 'call' && x.args.some((arg) => arg.k !== 'opArg' && unknownIn(arg).length > 0);
     if (parts?.isConjunction === true) {
-      const visit = (before: ReadonlySet<number>, part: X, i: number): ReadonlySet<number> =>
-        this.initial(
-          part,
-          x === this.model.init?.x ? nameAt(this.model, part, within) : within,
-          before,
-          this.isWritten(x, i, 'init', within),
-        );
-      parts.branches.reduce(visit, known);
+      const owner = (part: X): string => (x === this.model.init?.x ? nameAt(this.model, part, within) : within);
+      parts.branches.reduce((before, part, i) => this.initial(part, owner(part), before, this.isWritten(x, i, 'init', within)), known);
     } else if (variable === undefined) {
       if (isConjunct) this.sites.push({ k: 'init', x, within });
       if (op !== undefined && this.enters(op, 'init')) this.initial(op.body, nameOf(op, within), known, false);
@@ -329,34 +318,27 @@ function common(sets: readonly Assigned[]): Assigned {
 /** A formula that only combines other formulas. `values` are the expressions that choose among its branches. */
 interface Branches {
   readonly branches: readonly X[];
-  readonly values: readonly X[];
-  readonly isConjunction: boolean;
+  readonly values?: readonly X[];
+  readonly isConjunction?: true;
 }
 
 function branchesOf(x: X): Branches | undefined {
-  const of = (branches: readonly X[], values: readonly X[] = []): Branches => ({ branches, values, isConjunction: false });
   switch (x.k) {
     case 'prim':
-      if (x.op === '/\\') return { ...of(x.args), isConjunction: true };
-      if (x.op === '\\/' || x.op === '\\cdot') return of(x.args);
-      return x.op === '=>' ? of(x.args.slice(1), x.args.slice(0, 1)) : undefined;
+      if (x.op === '/\\') return { branches: x.args, isConjunction: true };
+      if (x.op === '\\/' || x.op === '\\cdot') return { branches: x.args };
+      return x.op === '=>' ? { branches: x.args.slice(1), values: x.args.slice(0, 1) } : undefined;
     case 'quant':
-      return of(
-        [x.body],
-        x.bounds.map(({ set }) => set),
-      );
+      return { branches: [x.body], values: x.bounds.map(({ set }) => set) };
     case 'let':
-      return of([x.body]);
+      return { branches: [x.body] };
     case 'if':
-      return of([x.then, x.else], [x.cond]);
+      return { branches: [x.then, x.else], values: [x.cond] };
     case 'case':
-      return of(
-        [...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])],
-        x.arms.map(({ guard }) => guard),
-      );
+      return { branches: x.arms.map(({ value }) => value).concat(x.other ?? []), values: x.arms.map(({ guard }) => guard) };
     case 'boxAction':
     case 'angleAction':
-      return of([x.action]);
+      return { branches: [x.action] };
     default:
       return undefined;
   }

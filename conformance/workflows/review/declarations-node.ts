@@ -1,15 +1,7 @@
 /** Finds the declarations of one version and their dependencies, so that a change can be traced to the bindings that it affects. */
 import { posix } from 'node:path';
-import {
-  armOf,
-  type BindingName,
-  type Compiler,
-  type ExportDeclaration,
-  type ImportDeclaration,
-  memberName,
-  type Node,
-  type SourceFile,
-} from '../../mutation/index-node.ts';
+import type { BindingName, ExportDeclaration, ImportDeclaration, Node, SourceFile } from 'typescript';
+import { armOf, type Compiler, memberName } from '../../mutation/index-node.ts';
 import { definitionsIn } from '../../runner/index.ts';
 import { groupBy } from '../../support/index.ts';
 import { excerptOf, indentOf } from './excerpts.ts';

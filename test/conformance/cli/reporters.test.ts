@@ -368,7 +368,9 @@ describe('mutants', () => {
       report('C1', 'equivalent', true),
       report('C2', 'killed', true),
     ];
-    const { findings } = mutationReport('survived', reports, 'lockstep mutate', (id) => ({ file: `${id}.ts` }));
+    const places = reports.map(({ id }) => [id, { file: `${id}.ts` }] as const);
+    const run = { reports, places, generated: [], noProgram: 0, seconds: 0, command: 'lockstep mutate' };
+    const { findings } = mutationReport({ ...run, verdict: 'survived' });
     expect(
       findings.map((f) =>
         f.verdict === 'failed' || f.verdict === 'error'

@@ -148,8 +148,10 @@ describe('the models of a mutant', () => {
 });
 
 describe('a run', () => {
-  const run = (mutant: Mutant): Promise<unknown> =>
-    runMutants(paxosMutants, {
+  const run = async (mutant: Mutant): Promise<unknown> =>
+    runMutants({
+      protocol: 'paxos',
+      sources: await readSources(root, paxosMutants),
       root,
       program: new URL('file:///nowhere/to/be/found.js'),
       models: () => ['small'],

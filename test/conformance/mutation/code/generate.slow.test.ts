@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
-import { generatedText } from '../../../../conformance/cli/print/mutation.ts';
+import { generatedDocument, generatedText } from '../../../../conformance/cli/print/mutation.ts';
 import { changedLines } from '../../../../conformance/mutation/changes-node.ts';
 import type { GeneratedMutant } from '../../../../conformance/mutation/code/generate.ts';
 import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
@@ -14,6 +14,9 @@ import { overall } from '../../../../conformance/mutation/verdict.ts';
 import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
 import { Folder } from '../../cli/support.ts';
 import { mutantsOf } from './mutants-of.ts';
+
+const RUN = { places: [], noProgram: 0, seconds: 1, command: '' };
+const STYLE = { colors: colorsFor(false), columns: 100 };
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const ts = loadCompiler();
@@ -167,13 +170,7 @@ describe('lockstep mutate --generated', () => {
       all: control ? [control] : [],
       elsewhere: [],
     };
-    const text = generatedText('false-alarm', [report], [selection], {
-      colors: colorsFor(false),
-      columns: 100,
-      seconds: 1,
-      command: '',
-      json: false,
-    });
+    const text = generatedText({ ...RUN, verdict: 'false-alarm', reports: [report], generated: [selection] }, STYLE);
     expect(text).toMatch(/^not equivalent .* step.ts:2\n.*\n {2}lockstep: Step\n {2}listed as equivalent: So it seemed\./);
     expect(() => withReasons([first], { surviving: [{ id: 'Phase9-no-guard-00000', reason: 'It was there once.' }] })).toThrow(
       /out of date: .* Phase9-no-guard-00000/,
@@ -191,10 +188,9 @@ describe('lockstep mutate --generated', () => {
       models: ['small'],
       states: 1,
     } as const;
-    const print = (json: boolean) =>
-      generatedText('ok', [report], [{ all, elsewhere: [] }], { colors: colorsFor(false), columns: 100, seconds: 1, command: '', json });
-    expect(print(false)).toContain('although it is listed as a known survivor: Too deep.');
-    expect(JSON.parse(print(true)).listedButKilled).toEqual([listed.id]);
+    const run = { ...RUN, verdict: 'ok', reports: [report], generated: [{ all, elsewhere: [] }] } as const;
+    expect(generatedText(run, STYLE)).toContain('although it is listed as a known survivor: Too deep.');
+    expect(generatedDocument(run)).toMatchObject({ listedButKilled: [listed.id] });
   });
 
   it('mutate --only stops searching as soon as the selected mutants are killed', async () => {

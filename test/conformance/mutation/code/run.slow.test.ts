@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vites
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
 import type { Mutant } from '../../../../conformance/mutation/catalogue.ts';
 import { type MutationOptions, runMutants } from '../../../../conformance/mutation/code/run-node.ts';
+import { readSources } from '../../../../conformance/mutation/code/sources-node.ts';
 import type { MutantReport } from '../../../../conformance/mutation/verdict.ts';
 import { Folder } from '../../cli/support.ts';
 
@@ -31,8 +32,10 @@ const endless: Mutant = {
   replace: 'for (;;); const state =',
 };
 
-function run(mutants: readonly Mutant[], options: Partial<MutationOptions> = {}): Promise<readonly MutantReport[]> {
-  return runMutants(paxosMutants, {
+async function run(mutants: readonly Mutant[], options: Partial<MutationOptions> = {}): Promise<readonly MutantReport[]> {
+  return runMutants({
+    protocol: 'paxos',
+    sources: await readSources(root, paxosMutants),
     root,
     program: new URL('../../../../conformance/cli/commands/mutate-process.ts', import.meta.url),
     models: () => ['small'],

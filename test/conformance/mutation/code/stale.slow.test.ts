@@ -1,9 +1,10 @@
 /** Reports every catalogued mutant and planted bug that no longer fits the source. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import type { Node, SourceFile } from 'typescript';
 import { expect, it } from 'vitest';
 import { catalogues } from '../../../../conformance/bindings/mutants.ts';
-import { loadCompiler, type Node, type SourceFile } from '../../../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
 import { type Edits, filesOf, mutate } from '../../../../conformance/mutation/edit.ts';
 import { planted } from '../../../../scripts/nemesis/planted/run.ts';
 

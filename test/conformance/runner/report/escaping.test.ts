@@ -128,13 +128,11 @@ describe('report formats', () => {
           depth: 1,
           violation: undefined,
         } as const;
-        const report = mutationReport('survived', [mutant], text, () => ({ file: text }));
+        const places = [[mutant.id, { file: text }]] as const;
+        const found = { verdict: 'survived', reports: [mutant], places, generated: [], noProgram: 0, seconds: 0, command: text } as const;
+        const report = mutationReport(found);
         expectQuietDocuments(run([], report));
-        expectQuietLog(
-          terminalText(
-            mutationText('survived', [mutant], { colors: colorsFor(false), columns: Infinity, seconds: 0, command: text, reading: 40 }),
-          ),
-        );
+        expectQuietLog(terminalText(mutationText(found, { colors: colorsFor(false), columns: Infinity, reading: 40 })));
       }),
       { numRuns: 30 },
     );
