@@ -29,14 +29,7 @@ export type { CheckChange } from './review/checks-node.ts';
 export type { StepOutcome } from './review/examples-node.ts';
 export type { ModelChange, ModelReview } from './review/model-node.ts';
 export type { Counterpart, Side } from './review/places-node.ts';
-export {
-  type ActionChange,
-  changesOf,
-  type Review,
-  type ReviewVerdict,
-  type ReviewWatcher,
-  runReview,
-  verdictOf,
-} from './review/run-node.ts';
+export type { ReviewWatcher } from './review/request.ts';
+export { type ActionChange, changesOf, type Review, type ReviewVerdict, runReview, verdictOf } from './review/run-node.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
 export { CHOICES_COMMENT, generateTypes } from './tla-to-ts/emit.ts';

@@ -5,6 +5,7 @@ import { type CfgValue, type Config, type Loc, loadModule, orUndefined, parseCon
 import { remembering } from '../../engines/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { findSpec, isLive, modelsOf, readsData, type Selected } from '../../runner/index-node.ts';
+import { getOrCompute } from '../../support/index.ts';
 import { fairnessOf, fingerprintOf } from './fingerprint-node.ts';
 
 /** A difference in what some models check. */
@@ -49,6 +50,7 @@ export type Checks = ReadonlyMap<string, ModelChecks | undefined>;
 interface Loaded {
   readonly module: ResolvedModule;
   readonly paths: readonly string[];
+  /** Each fingerprint is computed once for all models of a specification. */
   readonly hashes: Map<string, string | undefined>;
 }
 
@@ -79,14 +81,8 @@ function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded
   };
 }
 
-/** Computes a fingerprint once for all models of a specification. */
-function cached({ hashes }: Loaded, key: string, compute: () => string | undefined): string | undefined {
-  if (!hashes.has(key)) hashes.set(key, compute());
-  return hashes.get(key);
-}
-
 function hashOf(loaded: Loaded, name: string): string | undefined {
-  return cached(loaded, name, () => fingerprintOf(loaded.module.lookup(name)).hash);
+  return getOrCompute(loaded.hashes, name, () => fingerprintOf(loaded.module.lookup(name)).hash);
 }
 
 /** Whether a subject is set in the binding, and not in the specification or its configuration. */
@@ -110,7 +106,7 @@ function bindingSettings({ binding, model }: Selected): readonly Entry[] {
 }
 
 function configSettings(config: Config, loaded: Loaded): readonly Entry[] {
-  const { module } = loaded;
+  const { module, hashes } = loaded;
   const formulas = {
     INVARIANT: config.invariants,
     PROPERTY: config.properties,
@@ -134,9 +130,9 @@ function configSettings(config: Config, loaded: Loaded): readonly Entry[] {
     ...config.assignments.map((one): Entry => [constant(one), { value: valueText(one.value), loc: one.loc }]),
     ...config.replacements.map((one): Entry => [constant(one), { value: one.by, hash: hashOf(loaded, one.by), loc: one.loc }]),
     ...module.variables.map(({ name, loc }): Entry => [`VARIABLE ${name}`, { hash: '', loc }]),
-    ['ASSUME', { hash: assumed && cached(loaded, 'ASSUME', () => fingerprintOf(module.assumes).hash), loc: assumed?.body.loc }],
+    ['ASSUME', { hash: assumed && getOrCompute(hashes, 'ASSUME', () => fingerprintOf(module.assumes).hash), loc: assumed?.body.loc }],
     ['CHECK_DEADLOCK', { value: config.checkDeadlock === false ? 'FALSE' : 'TRUE' }],
-    ['fairness', { hash: body && cached(loaded, `fairness ${specification?.name}`, () => fairnessOf(body)), loc: body?.loc }],
+    ['fairness', { hash: body && getOrCompute(hashes, `fairness ${specification?.name}`, () => fairnessOf(body)), loc: body?.loc }],
   ];
 }
 
@@ -165,7 +161,8 @@ function differences(before: ModelChecks['settings'], after: ModelChecks['settin
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((subject) => {
     const [old, now] = [before.get(subject), after.get(subject)];
     if (old?.value === now?.value && old?.hash === now?.hash && before.has(subject) === after.has(subject)) return [];
-    const change = old === undefined ? 'added' : now === undefined ? 'removed' : 'changed';
+    const fate = now === undefined ? 'removed' : 'changed';
+    const change = old === undefined ? 'added' : fate;
     const mayWeaken = change !== 'added' || !/^(model|INVARIANT|PROPERTY|POSTCONDITION|ASSUME)\b/.test(subject);
     return [{ subject, change, before: old?.value ?? null, after: now?.value ?? null, mayWeaken }];
   });

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { BindingName, ExportDeclaration, ImportDeclaration, Node, SourceFile } from 'typescript';
 import { armOf, type Compiler, memberName } from '../../mutation/index-node.ts';
 import { definitionsIn } from '../../runner/index.ts';
-import { groupBy } from '../../support/index.ts';
+import { getOrCompute, groupBy } from '../../support/index.ts';
 import { excerptOf, indentOf } from './excerpts.ts';
 import type { Version } from './versions-node.ts';
 
@@ -46,9 +46,9 @@ const ALL = '*';
 const ACCESSED = '*.';
 
 export class Declarations {
-  private readonly modules: ReadonlyMap<string, Module>;
+  private readonly modules: Map<string, Module> = new Map();
   /** Every name that follows a dot in any module. */
-  private readonly accessed: ReadonlySet<string>;
+  private readonly accessed: Set<string> = new Set();
 
   /**
    * @param texts the source of each module, by path
@@ -56,18 +56,12 @@ export class Declarations {
    * @param imports the resolved specifiers; any other specifier is taken as a relative path
    */
   constructor(ts: Compiler, texts: Version['texts'], read: Map<string, Module>, imports: Version['imports'] = new Map()) {
-    this.modules = new Map(
-      [...texts].map(([path, text]) => {
-        const files = imports.get(path) ?? new Map<string, string>();
-        const key = `${path}\n${[...files]}\n${text}`;
-        const module = read.get(key) ?? (path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read());
-        read.set(key, module);
-        return [path, module];
-      }),
-    );
-    this.accessed = new Set(
-      [...texts.values()].flatMap((text) => [...text.matchAll(/\.([A-Za-z_$][\w$]*)/g)].map(([, name = '']) => name)),
-    );
+    for (const [path, text] of texts) {
+      const files = imports.get(path) ?? new Map<string, string>();
+      const parse = (): Module => (path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read());
+      this.modules.set(path, getOrCompute(read, `${path}\n${[...files]}\n${text}`, parse));
+      for (const [, name = ''] of text.matchAll(/\.([A-Za-z_$][\w$]*)/g)) this.accessed.add(name);
+    }
   }
 
   /** Returns all declarations that the roots depend on, with `file name` as the key. */
@@ -118,19 +112,12 @@ function merged(parts: readonly Declaration[]): Declaration {
   return { ...first, meaning: parts.map(({ meaning }) => meaning).join('\n'), text: parts.flatMap(({ text }) => text) };
 }
 
+const UNPARSED: Pick<Declaration, 'arms' | 'comment'> = { arms: new Map(), comment: '' };
+
 /** Treats a whole module as one declaration. */
 function whole(file: string, text: string): Module {
   const lines = text.split('\n');
-  const declaration = {
-    file,
-    name: file,
-    line: 1,
-    endLine: lines.length,
-    meaning: text,
-    text: excerptOf(lines),
-    arms: new Map(),
-    comment: '',
-  };
+  const declaration = { ...UNPARSED, file, name: file, line: 1, endLine: lines.length, meaning: text, text: excerptOf(lines) };
   return { declarations: new Map([[file, declaration]]), needs: new Map([['', [{ file, name: file }]]]), reexports: new Map(), whole: [] };
 }
 
@@ -147,7 +134,7 @@ export function functionsIn(file: string, source: string): readonly Declaration[
     const endLine = next < 0 ? lines.length : next;
     const text = excerptOf(lines.slice(line - 1, endLine));
     const meaning = text.filter((one) => !/^\s*(\/\/|# )/.test(one)).join('\n');
-    return { file, name: owner === undefined ? name : `${owner}.${name}`, line, endLine, meaning, text, arms: new Map(), comment: '' };
+    return { ...UNPARSED, file, name: owner === undefined ? name : `${owner}.${name}`, line, endLine, meaning, text };
   });
 }
 

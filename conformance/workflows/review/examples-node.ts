@@ -24,12 +24,6 @@ export interface ShownExample {
   readonly way: SpaceTime;
 }
 
-/** The names and values that are needed to print the examples of one model. */
-export interface ExampleContext {
-  readonly model: ReportModel;
-  readonly labels: Labels;
-}
-
 /** Parses a label such as `Vote(a1, 2)`. The diagram uses the first parameter as the process that takes the step. */
 function actionFor(heap: Heap, text: string): ActionLabel | undefined {
   const [, name, parameters = ''] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
@@ -38,14 +32,14 @@ function actionFor(heap: Heap, text: string): ActionLabel | undefined {
     : { name, parameters: parameters.split(', ').map((word) => ({ name: '', value: heap.model(word) })) };
 }
 
-export function shownExample({ model, labels }: ExampleContext, graph: Graph, { label, from, before, after }: Example): ShownExample {
+export function shownExample(model: ReportModel, labels: Labels, graph: Graph, { label, from, before, after }: Example): ShownExample {
   const { heap, variables } = model;
   const valuesOf = (state: number): readonly number[] => variables.map((_, i) => heap.fnValue(state, i));
   const changes = (a: number, b: number): readonly string[] =>
     differenceLines(model, stateDifferences(heap, variables, valuesOf(a), valuesOf(b)));
-  const numbers = graph.path(from);
+  const numbers = graph.reached.path(from);
   const states = numbers.map((n) => graph.states[n] ?? 0);
-  const names = numbers.slice(1).map((n) => labels.texts[graph.via[n] ?? -1] ?? '');
+  const names = numbers.slice(1).map((n) => labels.texts[graph.reached.choiceOf(n)] ?? '');
   const at = states.at(-1) ?? 0;
   const leads = (to: readonly number[], other: readonly number[]): StepOutcome => {
     if (!to.some((state) => state !== REFUSED)) return 'refused';
@@ -67,10 +61,7 @@ export function shownExample({ model, labels }: ExampleContext, graph: Graph, { 
 }
 
 /** The example for changed initial states: one state that was removed, and one that was added. */
-export function shownInitial(
-  { model: { heap, variables } }: ExampleContext,
-  { before, after }: Pick<Example, 'before' | 'after'>,
-): ShownExample {
+export function shownInitial({ heap, variables }: ReportModel, { before, after }: Pick<Example, 'before' | 'after'>): ShownExample {
   const only = (own: readonly number[], other: readonly number[]): StepOutcome => {
     const others = new Set(other);
     const state = own.find((one) => !others.has(one));
@@ -106,7 +97,7 @@ export function differenceOf(
  * @returns undefined if the machine cannot follow the path
  */
 export function wayTo<T extends State>(machine: Machine<T>, graph: Graph, to: number, identity: (state: T) => number): At | undefined {
-  const states = graph.path(to).map((n) => graph.states[n]);
+  const states = graph.reached.path(to).map((n) => graph.states[n]);
   try {
     const ways = waysThrough(machine, states.length, (state, n) => identity(state) === states[n]);
     const [way] = typeof ways === 'number' ? [] : ways;

@@ -64,12 +64,8 @@ export interface Graph {
   readonly steps: readonly (readonly number[] | undefined)[];
   /** For each state, the labels of the steps on which the code and the specification of this version disagree. */
   readonly refuted: ReadonlyMap<number, ReadonlySet<number>>;
-  /** Returns the numbers of the states on the path from an initial state to state `n`. */
-  path(n: number): readonly number[];
-  /** Returns the number of the state before state `n` on that path, or -1. */
-  parent(n: number): number;
-  /** The label of the step that first reached each state. */
-  readonly via: readonly number[];
+  /** The path on which each state was first reached. A choice is the label of a step. */
+  readonly reached: Pick<Reached<Keyed>, 'path' | 'parentOf' | 'choiceOf'>;
   /** True if a state may lack a step only because calls are in progress. */
   readonly hasRaces: boolean;
   /** The reason why a live system could not be explored further. */
@@ -191,20 +187,8 @@ export async function explore<N extends Keyed>(
   }
   const { sameness } = reached;
   stopped ??= invalidBy(sameness);
-  const via = states.map((_, n) => reached.choiceOf(n));
   const counts = { count: reached.states, initial, transitions, depth, complete: !isOver && stopped === undefined };
-  return {
-    states,
-    steps,
-    refuted,
-    path: (n) => reached.path(n),
-    parent: (n) => reached.parentOf(n),
-    via,
-    hasRaces: side.hasRaces === true,
-    stopped,
-    sameness,
-    ...counts,
-  };
+  return { states, steps, refuted, reached, hasRaces: side.hasRaces === true, stopped, sameness, ...counts };
 }
 
 /** A step `appeared` if only the new version takes it, `vanished` if only the old one does, and leads `elsewhere` if the targets differ. */
@@ -251,16 +235,13 @@ export function actionOf(label: string): string {
 
 export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comparison {
   const changes = new Map<string, { -readonly [K in keyof Change]: Change[K] }>();
-  const note = (kind: ChangeKind, example: Example): void => {
+  const note = (example: Example): void => {
+    const fate = example.after.length === 0 ? 'vanished' : 'elsewhere';
+    const kind: ChangeKind = example.before.length === 0 ? 'appeared' : fate;
     const action = actionOf(labels.texts[example.label] ?? '');
-    const key = `${kind} ${action}`;
-    const known = changes.get(key);
-    const refuted = after.refuted.get(example.from)?.has(example.label) === true ? 1 : 0;
-    if (known === undefined) changes.set(key, { action, kind, steps: 1, refuted, nearest: example });
-    else {
-      known.steps += 1;
-      known.refuted += refuted;
-    }
+    const change = getOrCompute(changes, `${kind} ${action}`, () => ({ action, kind, steps: 0, refuted: 0, nearest: example }));
+    change.steps += 1;
+    if (after.refuted.get(example.from)?.has(example.label) === true) change.refuted += 1;
   };
   const noted = new Set<number>();
   const compare = (state: number, others: readonly number[], numbers: readonly number[]): void => {
@@ -271,10 +252,9 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
     for (const label of new Set([...was.keys(), ...is.keys()])) {
       const [x, y] = [was.get(label) ?? [], is.get(label) ?? []];
       if (isSame(x, y)) continue;
-      const kind = x.length === 0 ? 'appeared' : y.length === 0 ? 'vanished' : 'elsewhere';
       const shows = (n: number): boolean => !isSame(distinct(byLabel(after.steps[n] ?? []).get(label) ?? []), x);
       const from = (after.sameness.formMatters ? numbers.find(shows) : undefined) ?? numbers[0] ?? 0;
-      note(kind, { label, from, before: x, after: y });
+      note({ label, from, before: x, after: y });
     }
   };
   const compareBy = (oldKeys: readonly number[], newKeys: readonly number[]): void => {
@@ -302,9 +282,9 @@ function expandedBy({ steps }: Graph, keys: readonly number[]): ReadonlyMap<numb
 }
 
 /** Numbers the path to each state, so that equal paths in two graphs have the same number. */
-function pathsIn({ states, via, parent }: Graph, numbering: Labels): readonly number[] {
+function pathsIn({ states, reached }: Graph, numbering: Labels): readonly number[] {
   const paths: number[] = [];
-  for (const [n, state] of states.entries()) paths.push(numbering.of(`${paths[parent(n)]} ${via[n]} ${state}`));
+  for (const [n, state] of states.entries()) paths.push(numbering.of(`${paths[reached.parentOf(n)]} ${reached.choiceOf(n)} ${state}`));
   return paths;
 }
 
@@ -351,7 +331,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
 
   /** @param isCompared whether each step is also compared with the specification */
-  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean = false) {
+  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean) {
     this.hasRaces = hasRaces;
     this.boundsSteps = sides.running === undefined && sides.program.actionConstraints.length > 0;
     this.sides = sides;
@@ -364,14 +344,18 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   }
 
   prepare(pairs: readonly Pair<S>[], index: number): Promise<void> | undefined {
-    const [{ running }, first] = [this.sides, pairs[index]];
+    const { running } = this.sides;
+    const first = pairs[index];
     if (running === undefined || first === undefined || running.isPrepared(first.state)) return undefined;
     return finished(running.prepare(pairs.slice(index, index + BATCH).map(({ state }) => state)));
   }
 
   next(from: Pair<S>): readonly Step<Pair<S>>[] {
     const { sides, check } = this;
-    const [successors, mismatches] = this.taken(from);
+    const unchecked: { successors: CodeSuccessor<S, A>[]; mismatches: Mismatch<S, A>[] } = { successors: [], mismatches: [] };
+    if (check === undefined) sides.codeSuccessors(from, unchecked.successors, unchecked.mismatches);
+    else check.compare(from);
+    const { successors, mismatches } = check ?? unchecked;
     this.refuted = check === undefined ? [] : mismatches.map((m) => this.labelOfMismatch(m));
     if (sides.constraints.length > 0) sides.load(from);
     const failed = mismatches.flatMap((m): readonly Step<Pair<S>>[] => {
@@ -388,17 +372,6 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   /** A live system may change its hidden state, or let other calls overlap, without changing its behaviour. */
   private isHidden({ label, claim }: CodeSuccessor<S, A>): boolean {
     return this.sides.running !== undefined && (label === STUTTER || (this.hasRaces && claim.steps.length > 1));
-  }
-
-  private taken(from: Pair<S>): readonly [readonly CodeSuccessor<S, A>[], readonly Mismatch<S, A>[]] {
-    const { sides, check } = this;
-    if (check !== undefined) {
-      check.compare(from);
-      return [check.successors, check.mismatches];
-    }
-    const [successors, mismatches]: readonly [CodeSuccessor<S, A>[], Mismatch<S, A>[]] = [[], []];
-    sides.codeSuccessors(from, successors, mismatches);
-    return [successors, mismatches];
   }
 
   private labelOfMismatch(m: Mismatch<S, A>): number {
@@ -473,13 +446,10 @@ export class SpecSide implements Side<SpecState> {
 }
 
 /** Formats an action of the code with its parameters. A message shows only its type, because another version may rename its fields. */
-function ownText(action: Tagged): string {
-  const fields = Object.entries(action).filter(([name]) => name !== 'type');
-  return callText(
-    action.type,
-    fields.map(([, value]) => {
-      if (typeof value !== 'object' || value === null) return String(value);
-      return 'type' in value && typeof value.type === 'string' ? value.type : Object.values(value).join('/');
-    }),
-  );
+function ownText({ type, ...fields }: Tagged): string {
+  const parameters = Object.values<unknown>(fields).map((value) => {
+    if (typeof value !== 'object' || value === null) return String(value);
+    return 'type' in value && typeof value.type === 'string' ? value.type : Object.values(value).join('/');
+  });
+  return callText(type, parameters);
 }

@@ -40,13 +40,7 @@ function found({ binding, program, find }: Target, withCode: boolean, difference
 }
 
 /** A link that contains the specification under review. */
-function linkWithFiles(
-  { model, folder, after }: LinkedModel,
-  target: Target,
-  difference: StepDifference | undefined,
-): StateLink | undefined {
-  const at = found(target, false, difference);
-  if (at === undefined) return undefined;
+function linkWithFiles({ model, folder, after }: LinkedModel, target: Target, at: At): StateLink {
   const { spec, models } = target.binding;
   const config = posix.join(posix.dirname(spec), models.find(({ name }) => name === model)?.config ?? '');
   const words = wordsFor({ spec: { path: posix.join(folder, spec), text: '' } }, { config: posix.join(folder, config) });
@@ -64,7 +58,8 @@ export function reviewLink(of: LinkedModel, now: Target, old?: Target, differenc
     return at && linkInProtocol(titleOf(now.binding), of.model, undefined, at);
   };
   const [local, hosted] = [builtIn(now), builtIn(old)];
-  const withFiles = local === undefined || hosted === undefined ? linkWithFiles(of, now, difference) : undefined;
+  const at = local === undefined || hosted === undefined ? found(now, false, difference) : undefined;
+  const withFiles = at && linkWithFiles(of, now, at);
   const argv = (local ?? withFiles)?.argv;
   return argv && { argv, hash: (hosted ?? withFiles)?.hash };
 }

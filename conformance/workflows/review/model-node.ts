@@ -49,13 +49,12 @@ import {
   readsData,
   startedBinding,
 } from '../../runner/index-node.ts';
-import { getOrCompute, messageOf, oneLine, stopwatch } from '../../support/index.ts';
+import { messageOf, oneLine, stopwatch } from '../../support/index.ts';
 import { isFile, type JobContext } from '../../support/index-node.ts';
-import { differenceOf, type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
+import { differenceOf, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
 import {
   actionOf,
   type Change,
-  type ChangeKind,
   CodeSide,
   compareGraphs,
   type ExploreOptions,
@@ -66,26 +65,16 @@ import {
   partsOfStep,
   SpecSide,
 } from './graph.ts';
-import { reviewLink, type Target } from './links-node.ts';
+import { type LinkedModel, reviewLink, type Target } from './links-node.ts';
+import type { Ready } from './versions-node.ts';
 import { sharedInput, startWatching, type Watched } from './watch-node.ts';
 
-/** A version whose modules are ready to be loaded. */
-export interface LoadedVersion {
-  /** The URL of the module that exports the bindings. */
-  readonly url: string;
-  /** The folder that the bindings' paths are relative to. */
-  readonly home: string;
-}
-
-export interface ModelJob {
+export interface ModelJob extends LinkedModel {
   readonly cwd: string;
-  /** The folder that the binding's paths are relative to, as the user would type it. */
-  readonly folder: string;
-  readonly before: LoadedVersion;
-  readonly after: LoadedVersion;
+  readonly before: Ready['loaded'];
+  readonly after: Ready['loaded'];
   /** The title, such as `raft/step`. */
   readonly binding: string;
-  readonly model: string;
   /** The parts that may differ between the versions. `checks` are the properties and the bounds. */
   readonly compares: { readonly code: boolean; readonly spec: boolean; readonly checks: boolean };
   /** Undefined for Lockstep's own protocols, which read no files. */
@@ -97,19 +86,12 @@ export interface ModelJob {
   readonly maxStates: number;
   /** The deadline, in milliseconds since 1970. */
   readonly until: number;
-  /** Whether the protocol is built into the explorer. */
-  readonly isExplored: boolean;
 }
 
 /** Steps of one action that changed in the same way in one model. */
-export interface ModelChange {
+export interface ModelChange extends Omit<Change, 'nearest'> {
   /** `both` means that code and specification agree in each version, so both changed alike. */
   readonly side: 'code' | 'specification' | 'both';
-  readonly action: string;
-  readonly kind: ChangeKind;
-  readonly steps: number;
-  /** The number of these code steps that the specification of the same version does not allow. */
-  readonly refuted: number;
   readonly example: ShownExample;
   /** Opens the state before the step in the explorer. */
   readonly link: StateLink | undefined;
@@ -130,7 +112,7 @@ export interface ModelReview {
   /** The actions that the version under review takes. */
   readonly taken: readonly string[];
   /** A property that the new specification violates. It is only checked if the specification's steps, properties or bounds have changed. */
-  readonly violated: Violated | undefined;
+  readonly violated?: Violated | undefined;
   /** The properties that were left to `lockstep check`, if the others were checked. */
   readonly notChecked?: readonly string[] | undefined;
   /** Warnings about that check's configuration. */
@@ -138,14 +120,14 @@ export interface ModelReview {
   /** The number of states in which the new code and the new specification differ. */
   readonly refuted: number;
   /** The first such difference, unless one of `changes` already shows it. */
-  readonly difference: (DivergenceDocument & { readonly link: StateLink | undefined }) | undefined;
+  readonly difference?: (DivergenceDocument & { readonly link: StateLink | undefined }) | undefined;
   readonly seconds: number;
   /** The reason why the model was not compared. */
-  readonly unread: string | undefined;
+  readonly unread?: string | undefined;
   /** The reason why a change of the code could not be looked for, or not in all states. */
-  readonly leftOut: string | undefined;
+  readonly leftOut?: string | undefined;
   /** The reason why the code may have states that the comparison did not tell apart. */
-  readonly unproved: string | undefined;
+  readonly unproved?: string | undefined;
   /** False if only a sample of the orders of sets, maps and object keys was explored. */
   readonly hasAllOrders?: boolean;
 }
@@ -161,20 +143,7 @@ export interface Violated {
 /** The review of a model in which nothing was compared. */
 export function emptyReview(name: string, binding: string): ModelReview {
   const counts = { states: 0, transitions: 0, depth: 0, refuted: 0, seconds: 0 };
-  return {
-    name,
-    binding,
-    ...counts,
-    complete: false,
-    changes: [],
-    digests: {},
-    taken: [],
-    violated: undefined,
-    difference: undefined,
-    unread: undefined,
-    leftOut: undefined,
-    unproved: undefined,
-  };
+  return { name, binding, ...counts, complete: false, changes: [], digests: {}, taken: [] };
 }
 
 /** Compares two versions in one model, in a thread. @throws TlaError if the new version cannot be loaded */
@@ -246,20 +215,12 @@ async function checkProperties(
 /** The old version cannot be loaded or run with the current engine and bounds. */
 class OldVersionError extends Error {}
 
-function inOldVersion<T>(read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    return blameOldVersion(error);
-  }
-}
-
 function blameOldVersion(error: unknown): never {
   throw new OldVersionError(messageOf(error));
 }
 
 /** The binding of a job in one version. If the model has its own module, that becomes the binding's specification. */
-async function bindingOf({ url }: LoadedVersion, job: ModelJob): Promise<AnyBinding | undefined> {
+async function bindingOf({ url }: Ready['loaded'], job: ModelJob): Promise<AnyBinding | undefined> {
   const bindings = bindingsIn(await importBindings('', fileURLToPath(url))).filter((binding) => titleOf(binding) === job.binding);
   const found = modelsOf({ bindings, root: '' }).find(({ model }) => model.name === job.model);
   return found === undefined ? bindings[0] : { ...found.binding, spec: found.model.spec ?? found.binding.spec };
@@ -269,14 +230,15 @@ async function bindingOf({ url }: LoadedVersion, job: ModelJob): Promise<AnyBind
 class TimeUp extends Error {}
 
 /** A specification and its configuration. */
-interface Parts {
+interface ModelTexts {
   readonly root: Source;
   readonly read: ModuleReader;
   readonly config: Config;
 }
 
-function modelOf({ root, read, config }: Parts, heap: Heap): Model {
-  return buildModel(loadModule(root, read), config, heap);
+function boundOf(binding: AnyBinding, { root, read, config }: ModelTexts, heap: Heap): Bound {
+  const model = buildModel(loadModule(root, read), config, heap);
+  return { binding, model, program: KeptProgram.ofValues(withoutProperties(model)) };
 }
 
 /**
@@ -286,15 +248,12 @@ function modelOf({ root, read, config }: Parts, heap: Heap): Model {
  */
 function boundAlike(job: ModelJob, before: AnyBinding, after: AnyBinding, config: string): readonly [before: Bound, after: Bound] {
   const heap = new Heap();
-  const now = partsOf(job.after.home, after.spec, join(dirname(after.spec), config));
-  const made = (old: Parts, own: Parts): readonly [Bound, Bound] => [
-    { binding: before, model: modelOf(old, heap) },
-    { binding: after, model: modelOf(own, heap) },
-  ];
+  const now = textsOf(job.after.home, after.spec, join(dirname(after.spec), config));
+  const made = (old: ModelTexts, own: ModelTexts): readonly [Bound, Bound] => [boundOf(before, old, heap), boundOf(after, own, heap)];
   // An error in the new version is thrown here, so that it is not blamed on the old version.
-  modelOf(now, new Heap());
+  boundOf(after, now, new Heap());
   const known = before.models.find(({ name }) => name === job.model) ?? { config };
-  const old = inOldVersion(() => partsOf(job.before.home, before.spec, join(dirname(before.spec), known.config)));
+  const old = inOldVersion(() => textsOf(job.before.home, before.spec, join(dirname(before.spec), known.config)));
   const today = { ...now.config, ...constantsOf(now.config, old), ...behaviourOf(old.config) };
   // A root module that declares no variables only adds bounds, so it can also extend the old specification.
   const isFrame = loadModule(now.root, now.read).variables.every(({ loc }) => loc.source.path !== now.root.path);
@@ -303,11 +262,11 @@ function boundAlike(job: ModelJob, before: AnyBinding, after: AnyBinding, config
     ...(isFrame ? [() => made({ ...old, root: now.root, config: today }, now)] : []),
     () => made(old, { ...now, config: { ...old.config, ...constantsOf(old.config, now), ...behaviourOf(now.config) } }),
   ];
-  return inOldVersion(() => firstOf(ways));
+  return inOldVersion(...ways);
 }
 
-/** Returns the result of the first function that succeeds. If all fail, it throws the first error. */
-function firstOf<T>(attempts: readonly (() => T)[]): T {
+/** Returns the result of the first function that succeeds. @throws OldVersionError with the first error, if all fail */
+function inOldVersion<T>(...attempts: readonly (() => T)[]): T {
   const errors: unknown[] = [];
   for (const attempt of attempts) {
     try {
@@ -316,17 +275,13 @@ function firstOf<T>(attempts: readonly (() => T)[]): T {
       errors.push(error);
     }
   }
-  throw errors[0];
+  return blameOldVersion(errors[0]);
 }
 
-function partsOf(home: string, spec: string, config: string): Parts {
-  const files = findModule(home, spec, {});
+function textsOf(home: string, spec: string, config: string): ModelTexts {
+  const { spec: root, read } = findModule(home, spec, {});
   const source = isFile(home, config) ? findSpec(home, spec, { config }).config : { path: config, text: '' };
-  return {
-    root: files.spec,
-    read: files.read,
-    config: { ...parseConfig(source), ...NO_PROPERTIES },
-  };
+  return { root, read, config: { ...parseConfig(source), ...NO_PROPERTIES } };
 }
 
 /** Each version keeps its own initial states and steps, because these are not bounds. */
@@ -335,7 +290,7 @@ function behaviourOf({ specification, init, next }: Config): Partial<Config> {
 }
 
 /** The constants of a configuration, plus the constants that only the other version sets. */
-function constantsOf({ assignments, replacements }: Config, other: Parts): Pick<Config, 'assignments' | 'replacements'> {
+function constantsOf({ assignments, replacements }: Config, other: ModelTexts): Pick<Config, 'assignments' | 'replacements'> {
   const known = new Set([...assignments, ...replacements].map(({ name }) => name));
   const isNew = ({ name }: { readonly name: string }): boolean => !known.has(name);
   return {
@@ -348,6 +303,9 @@ function constantsOf({ assignments, replacements }: Config, other: Parts): Pick<
 interface Bound {
   readonly binding: AnyBinding;
   readonly model: Model;
+  readonly program: KeptProgram;
+  /** The variables that a live system has reported. */
+  reported?: ReadonlySet<string>;
 }
 
 /** The new version is explored up to `MAX_GROWTH` the states of the old one, but at least up to `MIN_STATE_LIMIT` states. */
@@ -372,9 +330,6 @@ class Versions {
   private limit: number;
   /** The variables that both versions have. */
   private readonly variables: readonly string[];
-  private readonly programs: Map<Model, KeptProgram> = new Map();
-  /** The variables that each version's live system has reported. */
-  private readonly reported: Map<Bound, ReadonlySet<string>> = new Map();
 
   constructor(job: ModelJob, before: Bound, after: Bound, onProgress: (states: number) => boolean) {
     this.limit = job.maxStates;
@@ -418,7 +373,7 @@ class Versions {
 
   /** The specification supplies any variable that `read` leaves out, so the steps stay the same when the binding drops a variable. */
   private unreported(): string | undefined {
-    const [old, now] = [this.reported.get(this.before), this.reported.get(this.after)];
+    const [old, now] = [this.before.reported, this.after.reported];
     const dropped = this.variables.filter((name) => old?.has(name) !== false && now?.has(name) === false);
     const isKnown = old !== undefined || !isLive(this.before.binding);
     return isKnown && dropped.length > 0 ? `the binding no longer reads ${dropped.join(', ')} from the code` : undefined;
@@ -437,13 +392,14 @@ class Versions {
   private changesIn(pair: GraphPair, startsApart: boolean): readonly ModelChange[] {
     const [side, before, after] = pair;
     const { changes: found, initial } = compareGraphs(before, after, this.labels);
+    const shown = { heap: this.after.model.heap, variables: this.variables };
     const steps = found.map((one): ModelChange => {
       const { nearest, ...change } = one;
-      const example = shownExample(this.telling(), after, nearest);
+      const example = shownExample(shown, this.labels, after, nearest);
       return { side, ...change, example, link: this.changeLink(pair, one, example) };
     });
     if (initial === undefined) return steps;
-    const example = shownInitial(this.telling(), initial);
+    const example = shownInitial(shown, initial);
     const refuted = Number(startsApart && side === 'code');
     return [{ side, action: example.step, kind: 'elsewhere', steps: 1, refuted, example, link: undefined }, ...steps];
   }
@@ -489,24 +445,17 @@ class Versions {
     if (graph === undefined || this.job.watched === undefined) return undefined;
     const numbers = new Map(graph.states.map((state, n) => [state, n]));
     const hash = createHash('sha256');
-    for (const steps of graph.steps)
-      hash.update(
-        `${steps
-          ?.map(partsOfStep)
-          .map(({ label, to }) => `${this.labels.texts[label]} ${numbers.get(to)}`)
-          .sort()}\n`,
-      );
+    for (const steps of graph.steps) {
+      const texts = steps?.map(partsOfStep).map(({ label, to }) => `${this.labels.texts[label]} ${numbers.get(to)}`);
+      hash.update(`${texts?.sort()}\n`);
+    }
     return hash.digest('hex');
-  }
-
-  private telling(): ExampleContext {
-    const { variables, labels } = this;
-    return { model: { heap: this.after.model.heap, variables }, labels };
   }
 
   private code(version: Bound, isHeld: boolean): Promise<Graph> {
     const { binding, model } = version;
-    const [isCompared, hasRaces] = isLive(binding) ? [true, binding.live.hasRaces] : [isHeld, false];
+    const isCompared = isHeld || isLive(binding);
+    const hasRaces = isLive(binding) && binding.live.hasRaces;
     return this.withSides(version, (sides) =>
       explore(model.heap, new CodeSide(sides, this.labels, isCompared, hasRaces), this.options(model)),
     );
@@ -515,16 +464,13 @@ class Versions {
   /** Sets up both sides of a version. A live system is started, and closed afterwards. */
   private withSides<T>(version: Bound, use: <S, A extends Tagged>(sides: Sides<S, A>) => Promise<T>): Promise<T> {
     const { binding } = version;
-    return this.programOf(version).run(async (program) => {
+    return version.program.run(async (program) => {
       if (!isLive(binding)) return binding.open((typed) => use(new Sides(program, typed)));
       const live = new LiveModel(program, binding.live, { root: this.root(), detectsGrowth: true });
       try {
         await finished(live.prepare([]));
         const result = await use(new Sides(program, startedBinding(binding, live)));
-        this.reported.set(
-          version,
-          new Set(live.globals.flatMap(({ locals }) => locals.flatMap(({ seen }) => Object.keys(seen.variables)))),
-        );
+        version.reported = new Set(live.globals.flatMap(({ locals }) => locals.flatMap(({ seen }) => Object.keys(seen.variables))));
         return result;
       } finally {
         live.close();
@@ -536,20 +482,15 @@ class Versions {
     return this.job.checkedOut ?? this.job.after.home;
   }
 
-  private specification(version: Bound): Promise<Graph> {
-    const { model } = version;
-    return this.programOf(version).run((program) => explore(model.heap, new SpecSide(program, this.labels), this.options(model)));
-  }
-
-  private programOf({ model }: Bound): KeptProgram {
-    return getOrCompute(this.programs, model, () => KeptProgram.ofValues(withoutProperties(model)));
+  private specification({ model, program: kept }: Bound): Promise<Graph> {
+    return kept.run((program) => explore(model.heap, new SpecSide(program, this.labels), this.options(model)));
   }
 
   /** A link to the state before a changed step. */
   private changeLink([side, before, after]: GraphPair, { kind, nearest }: Change, example: ShownExample): StateLink | undefined {
     const target = (version: Bound, graph: Graph, to: number): Target => {
       const identity = identityOf(version.model.heap, this.options(version.model).variables);
-      return { binding: version.binding, program: this.programOf(version), find: (machine) => wayTo(machine, graph, to, identity) };
+      return { ...version, find: (machine) => wayTo(machine, graph, to, identity) };
     };
     const { from, label } = nearest;
     const old = target(this.before, before, before.states.indexOf(after.states[from] ?? -1));
@@ -560,11 +501,7 @@ class Versions {
   /** A link to the state in which the new code and the new specification differ. */
   private divergenceLink(divergence: Divergence): StateLink | undefined {
     const way = divergence.path.map(({ values }) => values);
-    const target = (version: Bound): Target => ({
-      binding: version.binding,
-      program: this.programOf(version),
-      find: (machine) => endOf(machine, way),
-    });
+    const target = (version: Bound): Target => ({ ...version, find: (machine) => endOf(machine, way) });
     const difference = stepDifference(reportModel(this.after.model), divergence);
     return difference && reviewLink(this.job, target(this.after), target(this.before), difference);
   }
@@ -576,9 +513,8 @@ class Versions {
 
   /** Compares the new code with the new specification, as `conform` does. Returns undefined if the time runs out. */
   private async conform(): Promise<LockstepResult | undefined> {
-    const { binding } = this.after;
+    const { binding, program: kept } = this.after;
     const maxStates = 2 * this.limit;
-    const kept = this.programOf(this.after);
     if (!isLive(binding)) return kept.run((program) => binding.open((typed) => lockstep(program, typed, { maxStates })));
     const onProgress = ({ states }: LockstepProgress): void => {
       if (!this.onProgress(states)) throw new TimeUp();

@@ -4,12 +4,16 @@
  */
 import { join, posix } from 'node:path';
 import { type MutantReport, MutationSetupError } from '../../mutation/index.ts';
-import { type Asked, type Changed, type GeneratedMutant, generateAll, survey } from '../../mutation/index-node.ts';
+import { type GeneratedMutant, generateAll, survey } from '../../mutation/index-node.ts';
+import { titleOf } from '../../runner/index.ts';
+import { isChild } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { withAbortSignal } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
-import type { LoadedVersion } from './model-node.ts';
-import { loadable, type Version } from './versions-node.ts';
+import type { ModelReview } from './model-node.ts';
+import type { Plan } from './plan-node.ts';
+import type { ReviewRequest, ReviewWatcher } from './request.ts';
+import { isCode, loadable } from './versions-node.ts';
 
 /** The result for one mutant. */
 export interface Slip {
@@ -32,106 +36,75 @@ export interface Slip {
 /** The maximum number of mutants. A longer list would not be read. */
 const MAX_SLIPS = 60;
 
-export interface SlipOptions {
-  readonly version: Version & { readonly loaded: LoadedVersion };
-  readonly isChanged: Changed;
-  /** The declarations that are new or have changed. */
-  readonly changed: readonly Declaration[];
-  /** The bindings that run the changed lines, each with its models, smallest first. */
-  readonly bindings: ReadonlyMap<string, readonly string[]>;
-  /** The program that judges mutants. */
-  readonly program: URL;
-  /** The mutants that are known to survive, by id, each with the reason. */
-  readonly known: ReadonlyMap<string, string>;
-  readonly workers: number;
-  /** The time limit for all mutants. */
-  readonly seconds: number;
-  interrupted(): boolean;
-  onProgress(text: string): void;
-}
-
 export interface Slips {
   readonly slips: readonly Slip[];
   /** The number of mutants beyond the maximum. */
-  readonly others: number;
+  readonly moreSlips: number;
   /** Notes about the changed code that has no mutants. */
   readonly notes: readonly string[];
 }
 
-export const NO_SLIPS: Slips = { slips: [], others: 0, notes: [] };
+const NO_SLIPS: Slips = { slips: [], moreSlips: 0, notes: [] };
 
 /** Generates mutants in the changed lines, and tries them. */
-export async function slipsOf(options: SlipOptions): Promise<Slips> {
-  const { version, isChanged, bindings, workers, program } = options;
-  if (bindings.size === 0) return NO_SLIPS;
+export async function slipsOf(request: ReviewRequest, watcher: ReviewWatcher, plan: Plan, models: readonly ModelReview[]): Promise<Slips> {
+  const { slipSeconds, workers, known, program } = request;
+  const { after: version, isChanged, changed } = plan;
+  if (slipSeconds === 0) return NO_SLIPS;
+  // If the code already differs from the specification, every mutant would seem caught.
+  if (models.some((model) => model.refuted > 0))
+    return { ...NO_SLIPS, notes: changed.length === 0 ? [] : ['No mutants were tried, because code and specification already differ.'] };
+  const children = version.bindings.filter(isChild).map(titleOf);
+  // Each model is a stage of its own, so that the small ones kill most mutants before the time is up.
+  const stages = models
+    .filter(({ binding }) => !children.includes(binding))
+    .map(({ binding, name }) => [{ protocol: binding, models: [name.slice(binding.length + 1)], prefix: `${binding}/` }]);
+  if (stages.length === 0) return NO_SLIPS;
   const { home, entry } = version;
-  const { folder } = loadable(version, true);
+  const root = join(loadable(version, true).folder, home);
   const inRepository = (file: string): string => posix.join(home, file);
   // Only Lockstep's own protocols are known to be pure.
   const isPure = version.isOwn;
   const isMutated = (file: string): boolean => isCode(version, inRepository(file)) && isChanged(inRepository(file), 1, Infinity);
   if (![...version.texts.keys()].some((file) => isMutated(posix.relative(home, file))))
-    return { ...NO_SLIPS, notes: withoutMutants(options, []) };
+    return { ...NO_SLIPS, notes: withoutMutants(plan, []) };
   try {
-    const generated = await generateAll({
-      root: join(folder, home),
-      entry: posix.relative(home, entry),
-      isMutated,
-      isPure,
-      exportsBindings: true,
-    });
+    const generated = await generateAll({ root, entry: posix.relative(home, entry), isMutated, isPure, exportsBindings: true });
     const all = generated.mutants.filter(({ file, line, lastLine }) => isChanged(inRepository(file), line, lastLine));
     const mutants = spreadOut(all, MAX_SLIPS);
     const located = (mutant: GeneratedMutant): GeneratedMutant => ({ ...mutant, file: inRepository(mutant.file) });
-    const notes = withoutMutants(options, all.map(located));
+    const notes = withoutMutants(plan, all.map(located));
     if (mutants.length === 0) return { ...NO_SLIPS, notes };
-    const end = performance.now() + options.seconds * 1000;
-    const isStopped = (): boolean => performance.now() > end || options.interrupted();
-    // Each model is a stage of its own, so that the small ones kill most mutants before the time is up.
-    const stages = [...bindings].flatMap(([protocol, models]) =>
-      models.map((model): readonly Asked[] => [{ protocol, models: [model], prefix: `${protocol}/` }]),
-    );
+    const end = performance.now() + slipSeconds * 1000;
+    const isStopped = (): boolean => performance.now() > end || watcher.interrupted();
     const { judged } = await withAbortSignal(isStopped, (signal) =>
       survey({ ...generated, mutants }, () => true, stages, {
         root: version.loaded.home,
         program,
         workers,
         signal,
-        onProgress: (_, { model }) => options.onProgress(model),
+        onProgress: (_, { model }) => watcher.onSlipProgress(model),
       }),
     );
     const reports = new Map(judged.map((report) => [report.id, report]));
-    const slips = mutants.map((mutant) => slipOf(located(mutant), reports.get(mutant.id), options.known));
-    return { slips, others: all.length - mutants.length, notes };
+    const slips = mutants.map((mutant) => slipOf(located(mutant), reports.get(mutant.id), known));
+    return { slips, moreSlips: all.length - mutants.length, notes };
   } catch (error) {
     if (!(error instanceof MutationSetupError)) throw error;
     return { ...NO_SLIPS, notes: [`The mutants could not be judged. ${error.message}`] };
   }
 }
 
-/** Whether a file may contain code. In Lockstep's repository the bindings have a folder of their own. */
-function isCode({ isOwn }: Version, file: string): boolean {
-  return !isOwn || !file.startsWith('conformance/');
-}
-
 /** Names the changed declarations for which there is no mutant. */
-function withoutMutants({ changed, version }: SlipOptions, mutants: readonly GeneratedMutant[]): readonly string[] {
+function withoutMutants({ changed, after: version }: Plan, mutants: readonly GeneratedMutant[]): readonly string[] {
   const hasMutant = ({ file, line, endLine }: Declaration): boolean =>
     mutants.some((mutant) => mutant.file === file && line <= mutant.line && mutant.line <= endLine);
   const bare = changed.filter((one) => !hasMutant(one));
-  const note = (before: string, all: readonly string[], after: string): readonly string[] =>
-    all.length === 0 ? [] : [`${before} ${[...new Set(all)].join(', ')}${after}`];
+  const names = new Set(bare.filter(({ file }) => isCode(version, file)).map(({ name }) => name));
+  const files = new Set(bare.map(({ file }) => file).filter((file) => !isCode(version, file)));
   return [
-    ...note(
-      'No kind of mutant applies to the changed lines of',
-      bare.filter(({ file }) => isCode(version, file)).map(({ name }) => name),
-      '.',
-    ),
-    ...note(
-      'No mutants were made in',
-      bare.map(({ file }) => file).filter((file) => !isCode(version, file)),
-      ', because bindings are not mutated.',
-    ),
+    ...(names.size === 0 ? [] : [`No kind of mutant applies to the changed lines of ${[...names].join(', ')}.`]),
+    ...(files.size === 0 ? [] : [`No mutants were made in ${[...files].join(', ')}, because bindings are not mutated.`]),
   ];
 }
 
@@ -141,7 +114,7 @@ function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
 }
 
 /** @param report is undefined if no model reaches the mutant */
-function slipOf({ id, title, file, line }: GeneratedMutant, report: MutantReport | undefined, reasons: SlipOptions['known']): Slip {
+function slipOf({ id, title, file, line }: GeneratedMutant, report: MutantReport | undefined, reasons: ReviewRequest['known']): Slip {
   const alive = { id, title, file, line, model: undefined, by: undefined, isMet: report !== undefined, isOpen: false, untried: undefined };
   if (report?.verdict === 'killed') return { ...alive, model: report.models.at(-1), by: report.by?.replace(/^lockstep: /, '') };
   if (reasons.has(id)) return { ...alive, by: reasons.get(id) };

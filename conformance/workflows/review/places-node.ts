@@ -49,14 +49,7 @@ export interface Counterpart {
 }
 
 /** A declaration or definition in one version. `meaning` is its normalised text, for comparison. */
-interface Piece {
-  readonly name: string;
-  readonly file: string;
-  readonly line: number;
-  readonly meaning: string;
-  readonly comment: string;
-  readonly text: readonly string[];
-}
+type Piece = Pick<Declaration, 'name' | 'file' | 'line' | 'meaning' | 'comment' | 'text'>;
 
 /** A name may be defined in several files. The main definition comes first. */
 type Pieces = ReadonlyMap<string, readonly Piece[]>;
@@ -72,8 +65,6 @@ export interface Definitions {
   readonly constants: ReadonlySet<string>;
 }
 
-const NOTHING: Definitions = { pieces: new Map(), steps: new Set(), constants: new Set() };
-
 /**
  * Reads the definitions of a specification. The result is empty if it cannot be loaded.
  * @param path the configuration
@@ -87,7 +78,7 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
     module = loadModule(files.spec, files.read);
     config = parseConfig(files.config);
   } catch {
-    return NOTHING;
+    return { pieces: new Map(), steps: new Set(), constants: new Set() };
   }
   const { specification, init, next, constraints, actionConstraints, replacements, invariants, properties } = config;
   const namesOf = (parts: readonly Config['init'][]): readonly string[] => parts.flatMap((one) => one?.name ?? []);
@@ -96,14 +87,11 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
   const others = neededBy(module, namesOf([...invariants, ...properties]));
   const all = [...new Set([...[...steps].toReversed(), ...module.definitions, ...others])].filter(isWritten);
   // A LET definition is shown as a part of the definition around it.
-  const outer = all.filter((inner) => !all.some((one) => encloses(one, inner)));
+  const outer = all.filter((inner) => !all.some((one) => encloses(one, inner))).map((one) => pieceOf(one, folder));
   const behaviour = neededBy(module, namesOf([specification, init, next]));
   return {
     constants: constantsIn(behaviour),
-    pieces: groupBy(
-      outer.map((one) => pieceOf(one, folder)),
-      ({ name }) => name,
-    ),
+    pieces: groupBy(outer, ({ name }) => name),
     steps: new Set([...steps].filter(isWritten).map(({ name }) => name)),
   };
 }
@@ -157,13 +145,7 @@ function spelled<T extends Pick<Piece, 'name'>>(all: readonly T[], wanted: strin
 
 /** A method wins over a class with the same name, because it comes later. */
 function located<T extends Pick<Piece, 'name' | 'file'>>(all: readonly T[], source: ReturnType<Locate>): T | undefined {
-  return (
-    source &&
-    spelled(
-      all.filter(({ file }) => file === source.file),
-      source.name,
-    ).at(-1)
-  );
+  return source && spelled(all, source.name).findLast(({ file }) => file === source.file);
 }
 
 /**
@@ -308,9 +290,6 @@ export interface Apart {
   readonly never: readonly string[];
 }
 
-/** The constants that each model switches on, by the model's name. */
-type Switched = ReadonlyMap<string, ReadonlySet<string>>;
-
 /** `FALSE`, `{}` and `0` switch something off. */
 function isOff(value: CfgValue): boolean {
   return (
@@ -321,7 +300,6 @@ function isOff(value: CfgValue): boolean {
 /**
  * Finds the touched features that are never combined with some other feature.
  * @param asked the constants that the steps depend on
- * @param reviewed the models of this binding that were run
  */
 export function apartOf(
   binding: AnyBinding,
@@ -330,35 +308,24 @@ export function apartOf(
   reviewed: readonly ModelReview[],
   counterparts: readonly Counterpart[],
 ): readonly Apart[] {
-  const configs = binding.models.flatMap(({ name, config, size }) => {
-    if (size !== 'default') return [];
+  const title = titleOf(binding);
+  if (binding.relation === 'refines' || !reviewed.some((model) => model.binding === title)) return [];
+  /** The constants that each model switches on, by the model's full name. */
+  const on = new Map<string, ReadonlySet<string>>();
+  const off = new Set<string>();
+  for (const { name, config } of binding.models.filter(({ size }) => size === 'default')) {
     const { assignments } = parseConfig(findSpec(home, binding.spec, { config: join(dirname(binding.spec), config) }).config);
-    return [{ name, assignments }];
-  });
-  const on: Switched = new Map(
-    configs.map(({ name, assignments }) => [name, new Set(assignments.flatMap((a) => (isOff(a.value) ? [] : [a.name])))]),
-  );
-  const off = new Set(configs.flatMap(({ assignments }) => assignments.flatMap((a) => (isOff(a.value) ? [a.name] : []))));
+    on.set(`${title}/${name}`, new Set(assignments.flatMap((a) => (isOff(a.value) ? [] : [a.name]))));
+    for (const a of assignments) if (isOff(a.value)) off.add(a.name);
+  }
   const features = [...off].filter((name) => asked.has(name) && [...on.values()].some((one) => one.has(name)));
   const areTogether = (a: string, b: string): boolean => [...on.values()].some((one) => one.has(a) && one.has(b));
   return features.flatMap((feature): readonly Apart[] => {
-    const by = touchedBy(feature, on, binding, reviewed, counterparts);
+    const mentions = (line: string): boolean => new RegExp(`\\b${feature}\\b`).test(line);
+    const takes = (action: string, hasIt: boolean): boolean =>
+      reviewed.some(({ name, taken }) => taken.includes(action) && on.get(name)?.has(feature) === hasIt);
+    const by = counterparts.find(({ name, definition }) => definition.some(mentions) || (takes(name, true) && !takes(name, false)))?.name;
     const never = features.filter((other) => other !== feature && !areTogether(feature, other));
-    return by === undefined || never.length === 0 ? [] : [{ binding: titleOf(binding), feature, by, never }];
+    return by === undefined || never.length === 0 ? [] : [{ binding: title, feature, by, never }];
   });
-}
-
-/** The changed definition that mentions a feature, or the changed action that only models with the feature take. */
-function touchedBy(
-  feature: string,
-  on: Switched,
-  binding: AnyBinding,
-  reviewed: readonly ModelReview[],
-  counterparts: readonly Counterpart[],
-): string | undefined {
-  const name = new RegExp(`\\b${feature}\\b`);
-  const takes = (action: string, hasIt: boolean): boolean =>
-    reviewed.some((model) => model.taken.includes(action) && on.get(model.name.slice(titleOf(binding).length + 1))?.has(feature) === hasIt);
-  return counterparts.find((one) => one.definition.some((line) => name.test(line)) || (takes(one.name, true) && !takes(one.name, false)))
-    ?.name;
 }

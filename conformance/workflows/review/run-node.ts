@@ -6,35 +6,25 @@ import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
 import { titleOf } from '../../runner/index.ts';
-import { BINDING_FILES, isChild, type Place } from '../../runner/index-node.ts';
+import { BINDING_FILES, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
-import { type CheckChange, isOfBinding } from './checks-node.ts';
+import { isOfBinding } from './checks-node.ts';
 import { compareModels } from './compare-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './model-node.ts';
-import { NO_SLIPS, type Slip, type SlipOptions, type Slips, slipsOf } from './mutants-node.ts';
-import { type Apart, apartOf, type Counterpart, type Side } from './places-node.ts';
-import { type Plan, type PlanOptions, planned, type Ready } from './plan-node.ts';
+import { type Slips, slipsOf } from './mutants-node.ts';
+import type { Apart, Counterpart, Side } from './places-node.ts';
+import { type Plan, planned } from './plan-node.ts';
 import { Repository } from './repository-node.ts';
+import type { ReviewRequest, ReviewWatcher } from './request.ts';
+import type { Ready } from './versions-node.ts';
 
-export interface Review {
+export interface Review extends Slips, Pick<Plan, 'checks' | 'notRun' | 'counterparts' | 'besides'> {
   /** The two versions, as the user named them. */
   readonly names: readonly [before: string, after: string];
   readonly models: readonly ModelReview[];
-  readonly checks: readonly CheckChange[];
-  /** The models that the change may affect, but that were not selected. */
-  readonly notRun: readonly string[];
-  /** The changed functions and definitions. */
-  readonly counterparts: readonly Counterpart[];
   /** The rule and the code of a model's action, followed by the changed helpers that they use. */
   counterpartsFor(model: string, action: string): readonly Counterpart[];
-  /** Changed files that no model runs. */
-  readonly besides: readonly string[];
-  readonly slips: readonly Slip[];
-  /** The number of further mutants that were not tried. */
-  readonly moreSlips: number;
   readonly apart: readonly Apart[];
-  /** Notes about the parts of the review that had to be skipped. */
-  readonly notes: readonly string[];
   /** Locates a check or a definition of a model. Without either, it returns the model's configuration. */
   placeOf(model: string, subject?: string): Place;
   readonly command: string;
@@ -91,51 +81,19 @@ export function verdictOf({ models, checks }: Review): ReviewVerdict {
   return models.some((model) => !model.complete) ? 'incomplete' : 'unchanged';
 }
 
-export interface ReviewRequest
-  extends Pick<PlanOptions, 'model' | 'maxStates' | 'explored'>,
-    Pick<SlipOptions, 'known' | 'workers' | 'program'> {
-  readonly cwd: string;
-  /** `BASE` or `BASE..HEAD`. */
-  readonly change: string | undefined;
-  /** The module that exports the bindings. */
-  readonly binding: string | undefined;
-  /** The time limit for the models. `slipSeconds` is the limit for the mutants. */
-  readonly seconds: number;
-  readonly slipSeconds: number;
-}
-
-/** Follows a review. Models come first, then mutants. */
-export interface ReviewWatcher {
-  onPlanned(models: number): void;
-  onModelProgress(name: string, states: number): void;
-  onModel(review: ModelReview): void;
-  onSlipProgress(model: string): void;
-  interrupted(): boolean;
-}
-
 export async function runReview(request: ReviewRequest, watcher: ReviewWatcher): Promise<Omit<Review, 'command' | 'explorer' | 'seconds'>> {
-  const { cwd, model, maxStates, explored, workers } = request;
+  const { cwd, model, workers } = request;
   const repository = new Repository(cwd);
   const range = repository.range(request.change);
   const entry = entryOf(repository, cwd, request.binding);
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-review-')));
   try {
-    const plan = await planned(repository, {
-      cwd,
-      entry,
-      range,
-      folder,
-      model,
-      maxStates,
-      explored,
-      until: Date.now() + request.seconds * 1000,
-    });
+    const plan = await planned(repository, { ...request, range, until: Date.now() + request.seconds * 1000 }, entry, folder);
     watcher.onPlanned(plan.jobs.length);
-    const { interrupted, onModel: heed, onModelProgress: onProgress } = watcher;
-    const models = await compareModels(plan, { size: workers, interrupted, heed, onProgress });
+    const models = await compareModels(plan, workers, watcher);
     const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
     const fromHere = (one: Counterpart): Counterpart => ({ ...one, code: here(one.code), specification: here(one.specification) });
-    const { slips, others, notes } = await trySlips(request, watcher, plan, models);
+    const { slips, moreSlips, notes } = await slipsOf(request, watcher, plan, models);
     return {
       names: range.names,
       models: [...models, ...uncompared(plan, model)],
@@ -145,8 +103,8 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
       counterpartsFor: (name, action) => plan.counterpartsFor(models.find((one) => one.name === name)?.binding ?? '', action).map(fromHere),
       besides: plan.besides.map((file) => repository.fromHere(file)),
       slips: slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })),
-      moreSlips: others,
-      apart: apartIn(plan, models),
+      moreSlips,
+      apart: plan.apart(models),
       notes,
       placeOf: (name, subject = '') => placeIn(repository, plan.after, name, subject),
     };
@@ -164,23 +122,6 @@ function placeIn(repository: Repository, { checks, entry, loaded, snapshot }: Re
   const file = loc && inRepository(loc.source.path);
   if (loc !== undefined && file !== undefined) return { file: repository.fromHere(file), line: loc.line };
   return { file: repository.fromHere(inRepository(found.config) ?? entry) };
-}
-
-/** Tries mutants in the changed lines, unless the code already differs from the specification, in which case every mutant would seem caught. */
-async function trySlips(
-  { slipSeconds: seconds, workers, known, program }: ReviewRequest,
-  { interrupted, onSlipProgress: onProgress }: ReviewWatcher,
-  { after: version, isChanged, changed }: Plan,
-  models: readonly ModelReview[],
-): Promise<Slips> {
-  if (seconds === 0) return NO_SLIPS;
-  if (models.some((model) => model.refuted > 0))
-    return { ...NO_SLIPS, notes: changed.length === 0 ? [] : ['No mutants were tried, because code and specification already differ.'] };
-  const bindings = new Map<string, string[]>();
-  const children = version.bindings.filter(({ binding }) => isChild(binding)).map(({ binding }) => titleOf(binding));
-  for (const { binding, name } of models.filter((model) => !children.includes(model.binding)))
-    bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
-  return slipsOf({ version, isChanged, changed, bindings, known, program, workers, seconds, interrupted, onProgress });
 }
 
 const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];
@@ -204,14 +145,6 @@ const KIT_NOT_RUN = '`review` does not run the Raft kit, but `lockstep conform` 
 function uncompared({ leftOut, jobs, after }: Plan, model: string | undefined): readonly ModelReview[] {
   if (model !== undefined && jobs.length > 0) return [];
   const unread = `the change may affect it, but not in ${model === undefined ? 'a default model' : `the model ${model}`}`;
-  const kits = after.bindings.flatMap(({ binding }) => (isRaftBinding(binding) ? titleOf(binding) : []));
+  const kits = after.bindings.filter(isRaftBinding).map(titleOf);
   return leftOut.map((title) => ({ ...emptyReview(title, title), unread: kits.includes(title) ? KIT_NOT_RUN : unread }));
-}
-
-function apartIn({ after, constants, counterparts }: Plan, models: readonly ModelReview[]): readonly Apart[] {
-  return after.bindings.flatMap(({ binding }) => {
-    const own = models.filter((model) => model.binding === titleOf(binding));
-    if (own.length === 0 || binding.relation === 'refines') return [];
-    return apartOf(binding, constants.get(titleOf(binding)) ?? new Set(), after.loaded.home, own, counterparts);
-  });
 }

@@ -5,27 +5,14 @@ import type { Compiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import { expectedStates, isChild, modelsOf, type Selected } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
-import { type CheckChange, type Checks, changedChecks } from './checks-node.ts';
+import { type CheckChange, changedChecks } from './checks-node.ts';
 import { changedDependency, isSameCode, isSelfContained } from './evidence-node.ts';
-import type { LoadedVersion, ModelJob } from './model-node.ts';
+import type { ModelJob } from './model-node.ts';
 import type { Range, Repository } from './repository-node.ts';
-import type { Version } from './versions-node.ts';
+import type { ReviewRequest } from './request.ts';
+import type { Ready } from './versions-node.ts';
 
-export interface ScopeOptions {
-  readonly cwd: string;
-  readonly range: Range;
-  readonly model: string | undefined;
-  readonly maxStates: number;
-  readonly until: number;
-  /** The titles of the bindings that are built into the explorer. */
-  readonly explored: readonly string[];
-}
-
-interface Compared extends Version {
-  readonly loaded: LoadedVersion;
-  readonly checks: Checks;
-  readonly bindings: readonly { readonly binding: AnyBinding }[];
-}
+export type ScopeOptions = ReviewRequest & Pick<ModelJob, 'until'> & { readonly range: Range };
 
 export class Scope {
   readonly checks: readonly CheckChange[];
@@ -33,13 +20,13 @@ export class Scope {
   readonly isClosed: boolean;
   /** The changed files that certainly no binding runs. */
   readonly besides: readonly string[];
-  private readonly before: Compared;
-  private readonly after: Compared;
+  private readonly before: Ready;
+  private readonly after: Ready;
   private readonly options: ScopeOptions;
   private readonly isSameCode: boolean;
   private readonly common: Omit<ModelJob, 'binding' | 'model' | 'compares' | 'isExplored'>;
 
-  constructor(repository: Repository, before: Compared, after: Compared, ts: Compiler, options: ScopeOptions) {
+  constructor(repository: Repository, before: Ready, after: Ready, ts: Compiler, options: ScopeOptions) {
     const { cwd, range, maxStates, until } = options;
     const { root: working } = repository;
     const both = [before, after];
@@ -48,7 +35,7 @@ export class Scope {
     this.options = options;
     this.checks = changedChecks(before.checks, after.checks);
     const changed = repository.changed(range);
-    const hasChild = both.some(({ bindings }) => bindings.some(({ binding }) => isChild(binding)));
+    const hasChild = both.some(({ bindings }) => bindings.some(isChild));
     const isContained = !after.isOwn && !hasChild && both.every((version) => isSelfContained(ts, version));
     // Lockstep's own protocols are pure functions, so their declarations show everything that they use.
     this.isClosed = isContained || after.isOwn;
@@ -102,7 +89,7 @@ export class Scope {
     const isCovered =
       after.isOwn &&
       binding.relation === 'refines' &&
-      after.bindings.some((one) => one.binding.spec === binding.spec && one.binding.relation !== 'refines');
+      after.bindings.some((one) => one.spec === binding.spec && one.relation !== 'refines');
     const isExplored = after.isOwn && options.explored.includes(title);
     return {
       notRun: affected.filter((one) => !isChosen(one)).map(({ name }) => name),
@@ -132,6 +119,6 @@ export class Scope {
 }
 
 /** The modules and the configuration of a model, relative to the root if they are in the snapshot. */
-function filesOf({ checks, snapshot }: Compared, model: string): readonly string[] {
+function filesOf({ checks, snapshot }: Ready, model: string): readonly string[] {
   return (checks.get(model)?.files ?? []).map((file) => pathIn(snapshot.root, file) ?? file);
 }

@@ -4,9 +4,11 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { loadCompiler, transpile } from '../../mutation/index-node.ts';
+import type { AnyBinding } from '../../runner/index.ts';
 import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
-import { decodeText } from '../../support/index.ts';
+import { decodeText, getOrCompute } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
+import type { Checks } from './checks-node.ts';
 import { ENGINE_PACKAGE, isInPackage, reexportOf, type Snapshot, writeText } from './snapshot-node.ts';
 
 /** The modules that the bindings of one version import by a literal name. The code may load more files when it runs. */
@@ -25,6 +27,15 @@ export interface Version {
   readonly engine: ReadonlySet<string>;
 }
 
+/** A version whose bindings are loaded. */
+export interface Ready extends Version {
+  /** The URL of the module that exports the bindings, and the folder that their paths are relative to. */
+  readonly loaded: { readonly url: string; readonly home: string };
+  readonly exported: Readonly<Record<string, unknown>>;
+  readonly bindings: readonly AnyBinding[];
+  readonly checks: Checks;
+}
+
 /** Reads the modules of a version. The entry must exist. */
 export async function readVersion(snapshot: Snapshot, entry: string): Promise<Version> {
   const { root } = snapshot;
@@ -41,7 +52,9 @@ export async function readVersion(snapshot: Snapshot, entry: string): Promise<Ve
     return path === undefined || isInPackage(path) || !isFile(root, path) ? [] : [[name, path]];
   };
   snapshot.adopt(realpathSync(join(root, entry)));
-  const [texts, imports, engine] = [new Map<string, string>(), new Map<string, ReadonlyMap<string, string>>(), new Set<string>()];
+  const texts = new Map<string, string>();
+  const imports = new Map<string, ReadonlyMap<string, string>>();
+  const engine = new Set<string>();
   const paths = new Set([entry]);
   for (const path of paths) {
     const text = read(path);
@@ -88,13 +101,14 @@ export function loadable(
   const compiler = asWritten || loadsTypes ? undefined : loadCompiler();
   const fileOf = (path: string): string => join(folder, compiler === undefined ? path : path.replace(TYPED, '.$1js'));
   for (const [path, text] of texts) {
-    if (compiler === undefined || !TYPED.test(path)) writeText(fileOf(path), text);
-    else {
-      const known = compiled.get(text) ?? transpile(compiler, path, text);
-      compiled.set(text, known);
-      writeText(fileOf(path), known);
-    }
+    const isCompiled = compiler !== undefined && TYPED.test(path);
+    writeText(fileOf(path), isCompiled ? getOrCompute(compiled, text, () => transpile(compiler, path, text)) : text);
   }
   for (const path of engine) writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));
   return { folder, url: pathToFileURL(fileOf(entry)).href };
+}
+
+/** Whether a file may contain code. In Lockstep's repository the bindings have a folder of their own. */
+export function isCode({ isOwn }: Version, file: string): boolean {
+  return !isOwn || !file.startsWith('conformance/');
 }

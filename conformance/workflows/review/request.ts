@@ -1,0 +1,31 @@
+/** What the caller of a review provides. */
+import type { ModelReview } from './model-node.ts';
+
+export interface ReviewRequest {
+  readonly cwd: string;
+  /** `BASE` or `BASE..HEAD`. */
+  readonly change: string | undefined;
+  /** The module that exports the bindings. */
+  readonly binding: string | undefined;
+  readonly model: string | undefined;
+  readonly maxStates: number;
+  /** The time limit for the models. `slipSeconds` is the limit for the mutants. */
+  readonly seconds: number;
+  readonly slipSeconds: number;
+  readonly workers: number;
+  /** The titles of the bindings that are built into the explorer. */
+  readonly explored: readonly string[];
+  /** The program that judges mutants. */
+  readonly program: URL;
+  /** The mutants that are known to survive, by id, each with the reason. */
+  readonly known: ReadonlyMap<string, string>;
+}
+
+/** Follows a review. Models come first, then mutants. */
+export interface ReviewWatcher {
+  onPlanned(models: number): void;
+  onModelProgress(name: string, states: number): void;
+  onModel(review: ModelReview): void;
+  onSlipProgress(model: string): void;
+  interrupted(): boolean;
+}
