@@ -1,18 +1,16 @@
 /** The last line of `lockstep conform`, which states what was proved and within which bounds. */
 
-import { auditText, type Relation } from '../../runner/index.ts';
+import { auditText } from '../../runner/index.ts';
 import { type Colors, cachedText } from '../../runner/index-node.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { limitClaims } from './limits.ts';
 import { type ConformReport, type KitReport, type ModelReport, type Task, violationOf } from './model-report.ts';
 
-/** The word for a successful check of each relation. */
-const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
-
 /** The word for a model's verdict. A live system that leaves out choices of the specification only refines it. */
 export function wordOf({ relation, result, tracesOnly }: ModelReport): string {
   if (result.verdict !== 'identical') return result.violation === undefined ? result.verdict : 'violated';
-  return result.unproved !== undefined || tracesOnly === true ? 'tested' : WORDS[result.choices === undefined ? relation : 'refines'];
+  if (result.unproved !== undefined || tracesOnly === true) return 'tested';
+  return result.choices === undefined ? relation : 'refines';
 }
 
 export function claim(report: ConformReport, colors: Colors): string {
@@ -90,12 +88,9 @@ function kitText({ name, bounds, result: { actions, transitions } }: ModelReport
 
 /** The claim for the models that are too large to search. */
 function walkedText(models: readonly ModelReport[]): string {
-  const walks = counted(
-    sumOf(models, (m) => m.walked?.walks ?? 0),
-    'random walk',
-  );
+  const walks = sumOf(models, (m) => m.walked?.walks ?? 0);
   const compared = `${total(models, (r) => r.states)} states and ${total(models, (r) => r.transitions)} transitions`;
-  return `Tested, not proved, for ${namesOf(models)}: no difference in ${walks}, ${compared}.${oneWayText(models)}`;
+  return `Tested, not proved, for ${namesOf(models)}: no difference in ${counted(walks, 'random walk')}, ${compared}.${oneWayText(models)}`;
 }
 
 function oneWayText(models: readonly ModelReport[]): string {
@@ -121,7 +116,7 @@ function namesOf(models: readonly ModelReport[]): string {
 }
 
 export function total(models: readonly ModelReport[], f: (r: ModelReport['result']) => number): string {
-  return grouped(models.reduce((s, m) => s + f(m.result), 0));
+  return grouped(sumOf(models, (m) => f(m.result)));
 }
 
 /** The claim for a group of models that are all compared in the same way. */

@@ -51,29 +51,20 @@ function modelFinding(model: ModelReport): Finding {
   const { name, binding, result, divergence } = model;
   const of = { suite: binding, name, seconds: result.seconds, cached: model.cached };
   const whole = specOf(model);
-  const text = stripVTControlCharacters(detailsOf(model)).trimEnd();
+  const details = stripVTControlCharacters(detailsOf(model)).trimEnd();
   if (result.violation !== undefined) {
     const { kind, source } = result.violation;
     const rule = kind === 'assumption' ? kind : 'safety';
-    return problemFinding(of, 'failed', { rule, message: result.message ?? '', places: [parsePlace(source)], details: text });
+    return problemFinding(of, 'failed', { rule, message: result.message ?? '', places: [parsePlace(source)], details });
   }
-  switch (result.verdict) {
-    case 'identical':
-      return { ...of, verdict: 'passed' };
-    case 'incomplete':
-      return problemFinding(of, 'error', {
-        rule: 'incomplete',
-        message: result.message ?? 'the check is incomplete',
-        places: whole,
-        details: text,
-      });
-    case 'divergent': {
-      const message = divergence?.message ?? result.message ?? 'specification and code differ';
-      const { explorer } = divergence ?? {};
-      const more = divergence === undefined ? {} : { places: placesOf(divergence, whole), trace: stepsOf(divergence, whole[0]), explorer };
-      return problemFinding(of, 'failed', { rule: 'divergence', message, details: text, ...more });
-    }
+  if (result.verdict === 'identical') return { ...of, verdict: 'passed' };
+  if (result.verdict === 'incomplete') {
+    const { message = 'the check is incomplete' } = result;
+    return problemFinding(of, 'error', { rule: 'incomplete', message, places: whole, details });
   }
+  const message = divergence?.message ?? result.message ?? 'specification and code differ';
+  const more = divergence && { places: placesOf(divergence, whole), trace: stepsOf(divergence, whole[0]), explorer: divergence.explorer };
+  return problemFinding(of, 'failed', { rule: 'divergence', message, details, ...more });
 }
 
 function unreadFindings({ task }: ConformReport): readonly Finding[] {

@@ -31,23 +31,17 @@ import { catalogueFor } from './load.ts';
 import type { Job, ModelReport, Search, Walking } from './model-report.ts';
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
-import { emptyReport, explain, OUT_OF_MEMORY, reportOf, runLive, runModel, type TraceDraft, type Watcher } from './run.ts';
+import { explain, ModelRun, reportOf, type TraceDraft, type Watcher } from './run.ts';
 
 /** The result of a job. */
 export interface Outcome {
   /** One report for a search. A replay has one for each model that its traces fit. */
   readonly reports: readonly ModelReport[];
-  readonly trace: TraceDraft | undefined;
+  readonly trace?: TraceDraft | undefined;
   /** The lines for `--export`. */
   readonly paths?: readonly string[] | undefined;
   /** Whether the user interrupted the job. */
   readonly cut: boolean;
-}
-
-/** The outcome of a job whose thread ran out of memory. */
-export function outOfMemoryOutcome(job: Job, soFar: ModelReport | undefined): Outcome {
-  const { result, ...report } = soFar ?? emptyReport(job.name, OUT_OF_MEMORY);
-  return { reports: [{ ...report, result: { ...result, message: OUT_OF_MEMORY } }], trace: undefined, cut: false };
 }
 
 export type JobMessage =
@@ -67,7 +61,7 @@ export function work(job: Job, context: JobContext<JobMessage>): Promise<Outcome
 
 export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
   const { argument, cwd, task } = job;
-  if (task.mode === 'replay') return { ...(await replayFiles({ ...job, task }, watcher)), trace: undefined };
+  if (task.mode === 'replay') return replayFiles({ ...job, task }, watcher);
   const catalogue = await catalogueFor(argument, cwd);
   const selected = selectModels(catalogue, job.model, task.mode === 'simulate')[job.index];
   if (selected === undefined) throw new Error('internal: the models are not those that were selected');
@@ -92,7 +86,7 @@ export async function compare(
     if (asked.mode === 'exhaustive' && asked.maxStates !== undefined)
       throw usageError('The Raft kit has no limit on states. Set `runs` in the binding, or use --mode simulate --walks N');
     const report = await runKit(selected.binding.kit, selected, { ...task, audit: asked.audit }, { root: catalogue.root, cwd }, watcher);
-    return { reports: [report], trace: undefined, cut: report.result.message === INTERRUPTED };
+    return { reports: [report], cut: report.result.message === INTERRUPTED };
   }
   if (walked !== undefined && asked.mode === 'exhaustive' && asked.maxStates !== undefined)
     watcher.warn(`--max-states has no effect on ${selected.name}, which is checked by random walks`);
@@ -105,25 +99,20 @@ export async function compare(
   for (const { text } of selected.binding.open(unreadParts)) watcher.warn(text);
   const soFar = (p: LockstepProgress | undefined) => (): ModelReport => reportOf(selected, spec, model, stoppedResult(INTERRUPTED, p));
   watcher.progress(undefined, soFar(undefined));
-  const listener = { progress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), warn: (text: string) => watcher.warn(text) };
+  const listener = { onProgress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), onWarning: watcher.warn };
   const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
   const { binding, name } = selected;
   const isShipped = resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
-  const options = { coverage, states, isShipped, audit: asked.audit, rare: selected.model.walks?.rare };
+  const run = new ModelRun(model, { ...listener, task, coverage, states, isShipped, audit: asked.audit, rare: selected.model.walks?.rare });
   let found: LiveResult;
   try {
     found = isLive(binding)
-      ? await runLive(model, binding, task, listener, { ...options, root: catalogue.root, exportAs: exports === true ? name : undefined })
-      : { result: binding.open((typed) => runModel(model, typed, task, listener, options)), paths: undefined };
+      ? await run.live(binding, { root: catalogue.root, exportAs: exports === true ? name : undefined })
+      : { result: binding.open((typed) => run.pure(typed)), paths: undefined };
   } catch (error) {
     throw withPlaces(error, binding, cwd);
   }
-  const { result } = found;
-  const { trace, ...explanation } = explain({ cwd, colors, catalogue, selected, model, argument, task }, result);
-  return {
-    reports: [{ ...reportOf(selected, spec, model, result), ...explanation, ...(walked && { walked }) }],
-    trace,
-    paths: found.paths,
-    cut: result.message === INTERRUPTED,
-  };
+  const { trace, ...explanation } = explain({ cwd, colors, catalogue, selected, model, argument, task }, found.result);
+  const report = { ...reportOf(selected, spec, model, found.result), ...explanation, ...(walked && { walked }) };
+  return { reports: [report], trace, paths: found.paths, cut: found.result.message === INTERRUPTED };
 }

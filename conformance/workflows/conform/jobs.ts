@@ -10,7 +10,7 @@ import { buildInputs, type CacheEntry, type Inputs, type ResultCache, shellLine,
 import type { Outcome } from './job.ts';
 import { byModel, type Job, type ModelReport, type Replaying } from './model-report.ts';
 import { emptyReport } from './run.ts';
-import { runJobs } from './schedule.ts';
+import { type Outcomes, runJobs } from './schedule.ts';
 
 /** Follows a run. Jobs are identified by the names of their models. */
 export interface Observer {
@@ -67,7 +67,7 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
       stored(job) {
         const { report, warnings: texts = [] } = entries[job]?.found ?? {};
         for (const text of texts) warn(job, text);
-        return report && { reports: [{ ...report, cached: true }], trace: undefined, cut: false };
+        return report && { reports: [{ ...report, cached: true }], cut: false };
       },
       warn,
       started: (job) => observer.started?.(nameOf(job)),
@@ -123,7 +123,7 @@ export async function cacheEntries(
 }
 
 /** Writes the counterexamples if there are any, and otherwise the paths that cover all models. */
-function writePaths(cwd: string, file: string, outcomes: readonly (Outcome | undefined)[], observer: Observer): void {
+function writePaths(cwd: string, file: string, outcomes: Outcomes, observer: Observer): void {
   const divergent = outcomes.filter((outcome) => outcome?.reports[0]?.divergence !== undefined);
   const chosen = divergent.length > 0 ? divergent : outcomes;
   const paths = chosen.flatMap((outcome) => outcome?.paths ?? []);
@@ -145,7 +145,7 @@ export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readon
 }
 
 /** Writes a trace for each divergence. The first goes to `traceOut` if that is given, and the others go to temporary folders. */
-function withTraces(cwd: string, outcomes: readonly (Outcome | undefined)[], traceOut: string | undefined): readonly ModelReport[] {
+function withTraces(cwd: string, outcomes: Outcomes, traceOut: string | undefined): readonly ModelReport[] {
   let named = traceOut;
   const all = outcomes.flatMap((outcome) => outcome?.reports.map((report) => ({ report, trace: outcome.trace })) ?? []);
   return all.map(({ report, trace }) => {
@@ -208,7 +208,7 @@ export async function replayAll(
 }
 
 /** Merges the reports of a replay's jobs. No model passes while a job is unfinished, because that job may have traces for it. */
-function merged({ name }: Job, parts: readonly (Outcome | undefined)[]): readonly ModelReport[] {
+function merged({ name }: Job, parts: Outcomes): readonly ModelReport[] {
   const reports = byModel(parts.flatMap((part) => part?.reports ?? []));
   if (parts.every((part) => part?.cut === false)) return reports;
   if (reports.length === 0) return [emptyReport(name, INTERRUPTED)];

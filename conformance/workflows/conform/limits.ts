@@ -19,21 +19,14 @@ export function limitClaims({ models, outside = [], task }: ConformReport): read
   const key = isKeyTrusted ? ['the proof assumes that the key identifies all state, and that there is none outside the system'] : [];
   const isSubset = checked.length > 0 && models.some(({ relation, result }) => relation === 'refines' || result.choices !== undefined);
   const elsewhere = isSubset ? ['the properties in states that only the specification reaches'] : [];
+  const assumed = all((result) => (result.complete ? result.assumed : []));
+  const shared = all(({ sharedSteps }) => sharedSteps);
+  const untaken = outside.map((action) => action.slice(action.indexOf(': ') + 2));
   return [
     ...liveClaims(models),
-    ...list(
-      'Limits',
-      [...new Set(doubts), ...all(({ live }) => live?.limits), ...key, ...all(({ complete, assumed }) => (complete ? assumed : []))],
-      '; ',
-    ),
-    ...some(
-      'Results compared as a set, not per choice',
-      all(({ sharedSteps }) => sharedSteps),
-    ),
-    ...some(
-      'Never taken, so not compared',
-      outside.map((action) => action.slice(action.indexOf(': ') + 2)),
-    ),
+    ...list('Limits', [...new Set(doubts), ...all(({ live }) => live?.limits), ...key, ...assumed], '; '),
+    ...some('Results compared as a set, not per choice', shared),
+    ...some('Never taken, so not compared', untaken),
     ...some('Checked in the compared states', checked),
     ...some('Not checked (use `lockstep check`)', [...elsewhere, ...notChecked]),
   ];
@@ -65,18 +58,13 @@ function sentencesFor(models: readonly ModelReport[]): readonly string[] {
     const count = sumOf(own, (choice) => choice.count);
     return `${counted(count, 'result')} of ${action}, such as ${own[0]?.example}`;
   });
+  const never = neverTaken.filter((name) => summaries.every((one) => one.neverTaken.includes(name)));
+  const deviated = Object.keys(deviations).map((name) => `${name} ${grouped(sumOf(summaries, (one) => one.deviations[name] ?? 0))}`);
   return [
     ...list('Variables compared', compared),
     ...list('Not compared, because `read` leaves them out', notCompared),
     ...list('Choices that the code never takes', untaken, '; '),
-    ...list(
-      'Actions that the code never takes',
-      neverTaken.filter((name) => summaries.every((one) => one.neverTaken.includes(name))),
-    ),
-    ...list(
-      'Deviations taken',
-      Object.keys(deviations).map((name) => `${name} ${grouped(sumOf(summaries, (one) => one.deviations[name] ?? 0))}`),
-      '; ',
-    ),
+    ...list('Actions that the code never takes', never),
+    ...list('Deviations taken', deviated, '; '),
   ];
 }

@@ -24,10 +24,8 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
   const part = bindings.filter((b) => b.part !== undefined && titleOf(b) === argument);
   if (part.length > 0) return { bindings: part, root: packageRoot() };
   if (isBindingPath(argument)) return fileCatalogue(argument, cwd);
-  const own: Catalogue = { bindings, root: packageRoot() };
-  if (argument === 'all') return own;
-  const chosen = bindings.filter((b) => b.protocol === argument);
-  if (chosen.length > 0) return { ...own, bindings: chosen };
+  const chosen = bindings.filter((b) => argument === 'all' || b.protocol === argument);
+  if (chosen.length > 0) return { bindings: chosen, root: packageRoot() };
   throw usageError(
     `There is no protocol ${argument}; there are: ${[...new Set(bindings.map((b) => b.protocol))].join(', ')}, all, or a file that exports bindings`,
   );

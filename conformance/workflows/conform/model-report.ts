@@ -12,11 +12,10 @@ interface Audited {
 }
 
 /** The kind of check to run on a model. */
-export type Task =
-  | (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined })
-  | Walking
-  /** Replays the traces in some files. The thread that replays a file also reads it. */
-  | Replaying;
+export type Task = Search | Replaying;
+
+/** A task that explores the model itself, and needs no traces. */
+export type Search = (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined }) | Walking;
 
 export interface Walking extends Audited {
   readonly mode: 'simulate';
@@ -25,6 +24,7 @@ export interface Walking extends Audited {
   readonly seed: number;
 }
 
+/** Replays the traces in some files. The thread that replays a file also reads it. */
 export interface Replaying extends Audited {
   readonly mode: 'replay';
   readonly files: readonly string[];
@@ -52,9 +52,6 @@ export interface Job {
   /** Whether to return the paths for `--export`. */
   readonly exports?: boolean;
 }
-
-/** A task that explores the model itself, and needs no traces. */
-export type Search = Exclude<Task, { readonly mode: 'replay' }>;
 
 export interface TraceFailureDocument {
   /** The index of the unreachable state, from 0. `action` is the step to it, if the trace names one. */
@@ -158,15 +155,12 @@ export function overallVerdict(
   never: readonly string[],
   task?: Task,
 ): { verdict: ConformVerdict; message: string | undefined } {
-  // A divergence between code and specification takes precedence over a trace that both refuse.
-  const divergent = models.find((m) => m.divergence !== undefined) ?? models.find((m) => m.result.verdict === 'divergent');
-  if (divergent !== undefined)
-    return {
-      verdict: 'divergent',
-      message: `${divergent.name}: ${divergent.result.message ?? divergent.divergence?.message}`,
-    };
-  const incomplete = models.find((m) => m.result.violation !== undefined) ?? models.find((m) => m.result.verdict === 'incomplete');
-  if (incomplete !== undefined) return { verdict: 'incomplete', message: `${incomplete.name}: ${incomplete.result.message}` };
+  const worst = worstOf(models);
+  if (worst !== undefined) {
+    const { name, result, divergence } = worst;
+    const isDivergent = divergence !== undefined || result.verdict === 'divergent';
+    return { verdict: isDivergent ? 'divergent' : 'incomplete', message: `${name}: ${result.message ?? divergence?.message}` };
+  }
   const unread = task?.mode === 'replay' ? task.leftOut.find(({ holdsTrace }) => holdsTrace) : undefined;
   if (unread !== undefined) return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
   if (models.length === 0) return { verdict: 'incomplete', message: 'no model was checked' };
@@ -194,16 +188,20 @@ export function byModel(reports: readonly ModelReport[]): readonly ModelReport[]
   return [...groupBy(reports, ({ name }) => name).values()].map(mergeReports);
 }
 
-/** A divergence between code and specification takes precedence over a trace that both refuse. */
-function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelReport {
-  const [first] = reports;
-  if (reports.length === 1) return first;
-  const worst =
+/** The failed report that decides a verdict. A divergence between code and specification takes precedence over a trace that both refuse. */
+function worstOf(reports: readonly ModelReport[]): ModelReport | undefined {
+  return (
     reports.find((r) => r.divergence !== undefined) ??
     reports.find((r) => r.result.verdict === 'divergent') ??
     reports.find((r) => r.result.violation !== undefined) ??
-    reports.find((r) => r.result.verdict === 'incomplete') ??
-    first;
+    reports.find((r) => r.result.verdict === 'incomplete')
+  );
+}
+
+function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelReport {
+  const [first] = reports;
+  if (reports.length === 1) return first;
+  const worst = worstOf(reports) ?? first;
   const results = reports.map((r) => r.result);
   const coverage = results.flatMap((r) => (r.coverage === undefined ? [] : [r.coverage]));
   const actions = new Map<string, number>();

@@ -17,17 +17,12 @@ import { emptyReport, limitOf, type Watcher } from './run.ts';
 
 const STEPS_PER_PROGRESS = 64;
 
-interface Place {
-  readonly root: string;
-  readonly cwd: string;
-}
-
 /** @throws TlaError */
 export async function runKit(
   kit: Kit,
   { name, binding }: Selected,
   task: Walking,
-  { root, cwd }: Place,
+  { root, cwd }: { readonly root: string; readonly cwd: string },
   watcher: Watcher,
 ): Promise<ModelReport> {
   const seconds = stopwatch();

@@ -30,7 +30,6 @@ import {
   boundsText,
   codePlace,
   type Divergence,
-  type DivergenceDocument,
   divergenceDocument,
   divergenceText,
   divergenceTrace,
@@ -82,17 +81,9 @@ export const OUT_OF_MEMORY = 'out of memory';
 
 /** Receives the warnings and the progress of a job. */
 export interface Watcher {
-  warn(text: string): void;
+  readonly warn: (text: string) => void;
   /** Reports progress. `soFar` makes the report to use if the job ends now. @throws Interrupted if the user has asked to stop */
   progress(p: LockstepProgress | undefined, soFar: () => ModelReport): void;
-}
-
-/** Receives the warnings and the progress of a search. */
-interface Listener {
-  /** Reports progress. @throws Interrupted if the user has asked to stop */
-  progress(p: LockstepProgress): void;
-  /** Reports a likely mistake in the binding that did not cause a divergence. */
-  warn(text: string): void;
 }
 
 /** Above this many states, a trial search repays its cost, because it learns a better layout than an initial state shows. */
@@ -100,18 +91,21 @@ const MANY_STATES = 30_000;
 
 /** How to run a model. */
 interface RunOptions extends Pick<WalkOptions, 'rare'> {
+  readonly task: Search;
   readonly coverage: Counted;
   /** An estimate of the model's size. */
   readonly states: number;
   /** True for one of Lockstep's own models. CI checks their properties with `check`, so they are not evaluated again. */
   readonly isShipped: boolean;
   readonly audit?: AuditMode | undefined;
+  /** @throws Interrupted if the user has asked to stop */
+  onProgress(p: LockstepProgress): void;
+  /** Reports a likely mistake in the binding that did not cause a divergence. */
+  onWarning(text: string): void;
 }
 
 /** The search or the walks that a task asks for. It remembers its progress, so that it can end with a partial result. */
-class Run {
-  private readonly task: Search;
-  private readonly listener: Listener;
+export class ModelRun {
   private readonly model: Model;
   private readonly options: RunOptions;
   private last: LockstepProgress | undefined;
@@ -119,28 +113,50 @@ class Run {
   /** The code's values that ended earlier attempts, and that have not been compared since. */
   private readonly uncompared: Set<UnfitValue> = new Set();
 
-  constructor(model: Model, task: Search, listener: Listener, options: RunOptions) {
-    this.task = task;
-    this.listener = listener;
+  constructor(model: Model, options: RunOptions) {
     this.model = model;
     this.options = options;
   }
 
-  *search<S, A extends Tagged>(program: Program, binding: Binding<S, A>): Waiting<LockstepResult> {
-    const { task, listener } = this;
-    const { rare, isShipped } = this.options;
+  /** Runs pure code. The result is incomplete if memory runs out. @throws TlaError */
+  pure<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): LockstepResult {
+    const { coverage, states } = this.options;
+    const checked = withoutProperties(this.model);
+    const layoutFor = states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;
+    try {
+      const kept = new KeptProgram(checked, { coverage }, layoutFor(checked));
+      return this.withCoverage(kept.run((program) => atOnce(this.search(program, binding))));
+    } catch (error) {
+      return this.withCoverage(stoppedResult(limitOf(error), this.last));
+    }
+  }
+
+  /** Like `pure`, for a live system. */
+  async live(binding: LiveBinding, place: Pick<LiveCheck, 'root' | 'exportAs'>): Promise<LiveResult> {
+    const { coverage, task, onProgress } = this.options;
+    const { result, paths } = await KeptProgram.ofValues(withoutProperties(this.model), { coverage })
+      .run((program) =>
+        checkLive(program, binding, {
+          ...place,
+          detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
+          keepsAllKeys: task.mode !== 'exhaustive',
+          search: (started) => this.search(program, started),
+          stopped: (why) => stoppedResult(why, this.last),
+          onProgress: () => this.last && onProgress(this.last),
+        }),
+      )
+      .catch((error: unknown) => ({ result: stoppedResult(limitOf(error), this.last), paths: undefined }));
+    return { result: this.withCoverage(result), paths };
+  }
+
+  private *search<S, A extends Tagged>(program: Program, binding: Binding<S, A>): Waiting<LockstepResult> {
+    const { task, rare, isShipped, audit, onWarning } = this.options;
     this.program = program;
     const onProgress = (p: LockstepProgress): void => {
       this.last = p;
-      listener.progress(p);
+      this.options.onProgress(p);
     };
-    const callbacks = { onProgress, onWarning: (text: string) => listener.warn(text) };
-    const inspection = new Inspection<S, A>(
-      this.model,
-      binding.relation ?? 'identical',
-      !isShipped,
-      auditOf(program, this.options.audit, false),
-    );
+    const inspection = new Inspection<S, A>(this.model, binding.relation ?? 'identical', !isShipped, auditOf(program, audit, false));
     const onPair: OnPair<S, A> = (pair, path, around) => {
       for (const unfit of this.uncompared)
         if ([pair, ...around.successors].some(({ values }) => values[unfit.variable] === unfit.value)) this.uncompared.delete(unfit);
@@ -148,8 +164,8 @@ class Run {
     };
     const search =
       task.mode === 'simulate'
-        ? walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks }, onPair)
-        : lockstepWaiting(program, binding, { ...callbacks, maxStates: task.maxStates, isShipped }, onPair);
+        ? walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, onProgress, onWarning }, onPair)
+        : lockstepWaiting(program, binding, { onProgress, onWarning, maxStates: task.maxStates, isShipped }, onPair);
     try {
       return this.unlessUncompared(inspection.judged(yield* search));
     } catch (error) {
@@ -166,64 +182,10 @@ class Run {
     return { ...result, verdict: 'incomplete', complete: false, message };
   }
 
-  repeatProgress(): void {
-    if (this.last !== undefined) this.listener.progress(this.last);
-  }
-
-  stopped(why: string): LockstepResult {
-    return stoppedResult(why, this.last);
-  }
-
-  withCoverage(result: LockstepResult): LockstepResult {
+  private withCoverage(result: LockstepResult): LockstepResult {
     const coverage = this.program?.coverage();
     return coverage === undefined ? result : { ...result, coverage };
   }
-}
-
-/** Runs one model. The result is incomplete if memory runs out. @throws TlaError */
-export function runModel<S, A extends Tagged, V extends string>(
-  model: Model,
-  binding: Binding<S, A, V>,
-  task: Search,
-  listener: Listener,
-  options: RunOptions,
-): LockstepResult {
-  const { coverage, states } = options;
-  const run = new Run(model, task, listener, options);
-  const checked = withoutProperties(model);
-  const layoutFor = states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;
-  try {
-    const kept = new KeptProgram(checked, { coverage }, layoutFor(checked));
-    return run.withCoverage(kept.run((program) => atOnce(run.search(program, binding))));
-  } catch (error) {
-    return run.withCoverage(run.stopped(limitOf(error)));
-  }
-}
-
-/** Like `runModel`, for a live system. */
-export async function runLive(
-  model: Model,
-  binding: LiveBinding,
-  task: Search,
-  listener: Listener,
-  options: RunOptions & Pick<LiveCheck, 'root' | 'exportAs'>,
-): Promise<LiveResult> {
-  const { coverage, root, exportAs } = options;
-  const run = new Run(model, task, listener, options);
-  const { result, paths } = await KeptProgram.ofValues(withoutProperties(model), { coverage })
-    .run((program) =>
-      checkLive(program, binding, {
-        root,
-        exportAs,
-        detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
-        keepsAllKeys: task.mode !== 'exhaustive',
-        search: (started) => run.search(program, started),
-        stopped: (why) => run.stopped(why),
-        onProgress: () => run.repeatProgress(),
-      }),
-    )
-    .catch((error: unknown) => ({ result: run.stopped(limitOf(error)), paths: undefined }));
-  return { result: run.withCoverage(result), paths };
 }
 
 /** Names the limit that has caused an error. Any other error is thrown again. */
@@ -272,29 +234,24 @@ export interface TraceDraft {
   readonly replay: readonly string[];
 }
 
-interface Explanation {
-  readonly details: string;
-  readonly divergence: DivergenceDocument | undefined;
-  readonly trace: TraceDraft | undefined;
-  readonly way?: SpaceTime;
-}
+type Explanation = Pick<ModelReport, 'details' | 'divergence' | 'way'> & { readonly trace?: TraceDraft | undefined };
 
 /** Explains the divergence or the violation of a result. The explanation is empty if there is neither. */
 export function explain(context: Context, { divergence, live, violation, message = '' }: LockstepResult, codeGuard?: string): Explanation {
   const { task } = context;
-  const [shown, style] = [reportModel(context.model), styleFor(context.colors)];
+  const shown = reportModel(context.model);
+  const style = styleFor(context.colors);
   if (violation !== undefined) {
     const places = { code: undefined, notes: [`spec: ${violation.source}`], shortest: false };
-    const details = divergenceText(shown, { ...NOTHING, message, path: violation.path }, places, style);
-    return { details, divergence: undefined, trace: undefined };
+    return { details: divergenceText(shown, { ...NOTHING, message, path: violation.path }, places, style), divergence: undefined };
   }
-  if (divergence === undefined) return { details: '', divergence: undefined, trace: undefined };
-  const code = codeOf(context, divergence);
+  if (divergence === undefined) return { details: '', divergence: undefined };
+  const { code, problem } = placeInCode(context, divergence.source?.action);
   const explorer = explorerOf(context, divergence.path, stepDifference(shown, divergence));
   const guards = refusingGuards(context.model, divergence);
   const places = {
     code,
-    notes: [...sourceNotes(context, divergence), ...(live?.pending === undefined ? [] : [`note: ${live.pending}`]), ...seeText(explorer)],
+    notes: [...[problem, live?.pending].flatMap((note) => (note ? `note: ${note}` : [])), ...seeText(explorer)],
     guards,
     codeGuard,
     shortest: task.mode === 'exhaustive' && live?.isPathLonger !== true,
@@ -362,23 +319,16 @@ function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): S
   return spaceTime(heap, variables, [...moments, ...last]);
 }
 
-function codeOf(context: Context, divergence: Divergence): string | undefined {
-  const { cwd, catalogue, selected } = context;
-  const action = divergence.source?.action;
-  if (action === undefined) return undefined;
-  const place = selected.binding.open((binding) => codePlace(binding.source(action), sourceReader(catalogue), action));
-  return place === '' ? undefined : shownPath(catalogue, place, cwd);
+/** Locates an action. `problem` says why the report has no line for it. */
+function placeInCode({ cwd, catalogue, selected }: Context, action?: string): Partial<Record<'code' | 'problem', string | undefined>> {
+  if (action === undefined) return {};
+  const source = selected.binding.open((binding) => binding.source(action));
+  const read = sourceReader(catalogue);
+  const place = codePlace(source, read, action);
+  return { code: place === '' ? undefined : shownPath(catalogue, place, cwd), problem: action && sourceProblem(source, read, action) };
 }
 
-/** Says why the report has no line for the code. */
-function sourceNotes({ catalogue, selected }: Context, { source }: Divergence): readonly string[] {
-  const action = source?.action;
-  const problem = action && selected.binding.open((binding) => sourceProblem(binding.source(action), sourceReader(catalogue), action));
-  return problem ? [`note: ${problem}`] : [];
-}
-
-function draftOf(context: Context, divergence: Divergence): TraceDraft {
-  const { argument, catalogue, selected, model } = context;
+function draftOf({ argument, catalogue, selected, model }: Context, divergence: Divergence): TraceDraft {
   const trace = divergenceTrace(reportModel(model).variables, divergence);
   const protocol = argument === 'all' ? selected.binding.protocol : argument;
   const scope = argument === 'all' ? catalogue.bindings.filter((b) => b.protocol === protocol) : catalogue.bindings;

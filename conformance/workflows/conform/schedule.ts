@@ -1,9 +1,14 @@
 /** Runs jobs in this thread or in a pool of threads. */
 
+import { usageError } from '../../checker/index.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
 import { CONFORM_LIMITS, Interrupted, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import { type JobMessage, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
+import { type JobMessage, type Outcome, perform } from './job.ts';
 import type { Job, ModelReport } from './model-report.ts';
+import { emptyReport, OUT_OF_MEMORY } from './run.ts';
+
+/** The outcomes in the order of the jobs, with undefined for each job that did not finish. */
+export type Outcomes = readonly (Outcome | undefined)[];
 
 /** Follows the jobs, which are identified by their positions in the list. */
 interface Listener {
@@ -22,14 +27,8 @@ interface Listener {
 /**
  * Runs the jobs, `workers` at a time. Threads start them in the given order, but the result is the same as if they ran in the order of the list:
  * an error ends the run once all earlier jobs of the list are done.
- * @returns the outcomes in the order of the list, with undefined for each job that did not finish
  */
-export async function runJobs(
-  jobs: readonly Job[],
-  order: readonly number[],
-  workers: number,
-  listener: Listener,
-): Promise<readonly (Outcome | undefined)[]> {
+export async function runJobs(jobs: readonly Job[], order: readonly number[], workers: number, listener: Listener): Promise<Outcomes> {
   if (Math.min(workers, jobs.length) > 1) return runInThreads(jobs, order, workers, listener);
   const outcomes: (Outcome | undefined)[] = jobs.map(() => undefined);
   for (const [i, job] of jobs.entries()) {
@@ -50,12 +49,7 @@ export async function runJobs(
   return outcomes;
 }
 
-async function runInThreads(
-  jobs: readonly Job[],
-  order: readonly number[],
-  size: number,
-  listener: Listener,
-): Promise<readonly (Outcome | undefined)[]> {
+async function runInThreads(jobs: readonly Job[], order: readonly number[], size: number, listener: Listener): Promise<Outcomes> {
   const outcomes: (Outcome | undefined)[] = jobs.map(() => undefined);
   const module = new URL('./job.ts', import.meta.url);
   const pool = { module, size, interrupted: listener.interrupted, stopsItself: true, threadLimits: CONFORM_LIMITS };
@@ -64,7 +58,7 @@ async function runInThreads(
   await runInPool(order, pool, async (worker: PoolWorker<Job, JobMessage, Outcome>, i) => {
     const job = jobs[i];
     if (job === undefined || worker.isStopped || i > firstFailed) return;
-    let soFar: ModelReport | undefined;
+    let soFar = emptyReport(job.name, OUT_OF_MEMORY);
     listener.started?.(i);
     outcomes[i] = listener.stored?.(i);
     if (outcomes[i] !== undefined) return listener.ended(i, outcomes[i]);
@@ -79,10 +73,12 @@ async function runInThreads(
     if (ending.k === 'done') outcomes[i] = ending.answer;
     else if (ending.k === 'memory') {
       listener.outOfMemory();
-      outcomes[i] = outOfMemoryOutcome(job, soFar);
+      outcomes[i] = { reports: [{ ...soFar, result: { ...soFar.result, message: OUT_OF_MEMORY } }], cut: false };
     } else if (i < firstFailed) {
       firstFailed = i;
-      error = ending.k === 'threw' ? ending.error : new Error(`${job.name} was not compared, because ${ending.message}`);
+      const why = `${job.name} was not compared, because ${ending.message}`;
+      if (ending.k === 'crash') error = usageError(`${why}. Look for process.exit or an uncaught error in the code`);
+      else error = ending.k === 'threw' ? ending.error : new Error(why);
       listener.failed?.(i);
     }
     listener.ended(i, outcomes[i]);

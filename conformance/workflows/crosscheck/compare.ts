@@ -5,6 +5,7 @@
  */
 import type { Answer, ByName, Capabilities, EngineName } from '../../engines/index.ts';
 import type { Expected } from '../../runner/index-node.ts';
+import { counted } from '../../support/index.ts';
 
 /** The outcome of running one engine on one model. */
 export type Outcome =
@@ -33,48 +34,34 @@ export interface Comparison {
 }
 
 /** One source's result, in a form that can be compared. */
-interface Claim {
+interface Claim extends Pick<Answer, 'verdict' | 'property' | 'generated' | 'distinct' | 'depth' | 'bound'> {
   readonly source: Source;
-  readonly bounded: boolean;
-  readonly verdict: Answer['verdict'];
-  readonly error: string | undefined;
-  readonly property: string | undefined;
-  readonly generated: number | undefined;
-  readonly distinct: number | undefined;
-  readonly depth: number | undefined;
+  readonly bounded?: boolean;
+  readonly error?: string | undefined;
   /** The number of states in the counterexample. */
-  readonly trace: number | undefined;
-  /** The number of steps within which a bounded engine found no violation. */
-  readonly bound: number | undefined;
+  readonly trace?: number | undefined;
   /** True if the engine skipped some properties, so it may have missed a violation. */
-  readonly partial: boolean;
+  readonly partial?: boolean;
 }
 
-interface Conditions {
-  /** The number of threads per engine. */
-  readonly workers: number;
-}
+export type Outcomes = Readonly<Partial<Record<EngineName, Outcome>>>;
 
-/** Compares the outcomes of the engines with one another and with the record. */
-export function compare(
-  outcomes: Readonly<Partial<Record<EngineName, Outcome>>>,
-  expected: Expected | undefined,
-  conditions: Conditions,
-): Comparison {
+/** Compares the outcomes of the engines with one another and with the record. @param workers the number of threads per engine */
+export function compare(outcomes: Outcomes, expected: Expected | undefined, workers: number): Comparison {
   const claims = Object.values(outcomes).flatMap(claimOf);
-  const all = [...claims, ...(expected === undefined ? [] : [recorded(expected)])];
+  const all: readonly Claim[] = expected === undefined ? claims : [...claims, { ...expected, source: 'record' }];
   const whole = all.filter(({ bounded }) => !bounded);
   const bounded = all.filter((claim) => claim.bounded);
   const differences = [
-    ...FIELDS.flatMap((field) => fieldDifference(whole, field, conditions)),
+    ...FIELDS.flatMap((field) => fieldDifference(whole, field, workers)),
     ...bounded.flatMap((claim) => whole.flatMap((other) => contradiction(claim, other))),
   ];
   const hasPartner = (a: Claim): boolean =>
     claims.some((b) => a !== b && (a.bounded ? !b.bounded && isComparable(a, b) : !b.bounded || isComparable(b, a)));
   const compared = claims.filter(hasPartner).flatMap(({ source }) => (source === 'record' ? [] : [source]));
   const failed = Object.values(outcomes).some(({ kind }) => kind === 'failed');
-  const verdict = differences.length > 0 ? 'disagree' : failed || compared.length === 0 ? 'incomplete' : 'agree';
-  return { verdict, differences, compared };
+  if (differences.length > 0) return { verdict: 'disagree', differences, compared };
+  return { verdict: failed || compared.length === 0 ? 'incomplete' : 'agree', differences, compared };
 }
 
 /** Classifies an answer. An engine that needs types or supports less of TLA+ may reject a valid model, so that counts as "not run". */
@@ -95,27 +82,20 @@ export function coversProperties({ complete, unchecked }: Partial<Pick<Answer, '
 function claimOf(outcome: Outcome): readonly Claim[] {
   if (outcome.kind !== 'answer') return [];
   const { answer, bounded } = outcome;
-  const { engine: source, verdict, property, generated, distinct, depth, error, trace, bound } = answer;
+  const { engine: source, verdict, error, trace } = answer;
   const partial = verdict === 'ok' && !coversProperties(answer);
   if (verdict === 'incomplete' || (partial && !bounded && answer.unchecked === undefined)) return [];
-  const states = trace?.itf.states.length;
-  return [{ source, bounded, verdict, error: error?.errorClass, property, generated, distinct, depth, trace: states, bound, partial }];
-}
-
-function recorded(expected: Expected): Claim {
-  const { verdict, property, generated, distinct, depth, trace } = expected;
-  const numbers = { generated, distinct, depth, trace };
-  return { source: 'record', bounded: false, verdict, error: undefined, property, ...numbers, bound: undefined, partial: false };
+  return [{ ...answer, source, bounded, error: error?.errorClass, trace: trace?.itf.states.length, partial }];
 }
 
 const FIELDS: readonly Exclude<Field, 'graph'>[] = ['verdict', 'property', 'generated', 'distinct', 'depth', 'trace'];
 
 /** Returns a claim's value for a field, or undefined if it is missing or not deterministic. */
-function determined(claim: Claim, field: Exclude<Field, 'graph'>, { workers }: Conditions): string | number | undefined {
+function determined(claim: Claim, field: Exclude<Field, 'graph'>, workers: number): string | number | undefined {
   const { verdict } = claim;
   const inOrder = workers === 1;
   // The counts at a liveness violation depend on when the engine runs its liveness check, so they are not compared.
-  const counted = verdict === 'ok' || ((verdict === 'safety' || verdict === 'deadlock') && inOrder);
+  const hasCounts = verdict === 'ok' || ((verdict === 'safety' || verdict === 'deadlock') && inOrder);
   switch (field) {
     case 'verdict':
       if (!inOrder && (isFiniteViolation(verdict) || verdict === 'liveness')) return 'violated';
@@ -124,20 +104,20 @@ function determined(claim: Claim, field: Exclude<Field, 'graph'>, { workers }: C
       return inOrder ? claim.property : undefined;
     case 'generated':
     case 'distinct':
-      return counted ? claim[field] : undefined;
+      return hasCounts ? claim[field] : undefined;
     case 'depth':
       // With several threads, a state may be reached first by a path that is not the shortest.
-      return counted && inOrder ? claim.depth : undefined;
+      return hasCounts && inOrder ? claim.depth : undefined;
     case 'trace':
-      return counted && verdict !== 'ok' ? claim.trace : undefined;
+      return hasCounts && verdict !== 'ok' ? claim.trace : undefined;
   }
 }
 
 /** Reports a field on which the claims disagree. If their verdicts differ, their other fields are not compared. */
-function fieldDifference(claims: readonly Claim[], field: Exclude<Field, 'graph'>, conditions: Conditions): readonly Difference[] {
-  if (field !== 'verdict' && new Set(claims.map((claim) => determined(claim, 'verdict', conditions))).size > 1) return [];
+function fieldDifference(claims: readonly Claim[], field: Exclude<Field, 'graph'>, workers: number): readonly Difference[] {
+  if (field !== 'verdict' && new Set(claims.map((claim) => determined(claim, 'verdict', workers))).size > 1) return [];
   const values = claims.flatMap((claim) => {
-    const value = determined(claim, field, conditions);
+    const value = determined(claim, field, workers);
     return value === undefined ? [] : [[claim.source, value] as const];
   });
   return new Set(values.map(([, value]) => value)).size > 1 ? [{ field, values: Object.fromEntries(values) }] : [];
@@ -168,7 +148,7 @@ function contradiction(bounded: Claim, other: Claim): readonly Difference[] {
     const steps = (other.trace ?? 1) - 1;
     if (bounded.verdict === 'ok') {
       const missed = bounded.bound !== undefined && steps <= bounded.bound;
-      return missed ? differ('verdict', `ok within ${stepCount(bounded.bound)}`, `${other.verdict}${after(other.trace)}`) : [];
+      return missed ? differ('verdict', `ok within ${counted(bounded.bound, 'step')}`, `${other.verdict}${after(other.trace)}`) : [];
     }
     const shorter = bounded.trace !== undefined && bounded.trace - 1 < steps;
     return shorter ? differ('trace', violation, `${other.verdict}${after(other.trace)}`) : [];
@@ -177,12 +157,7 @@ function contradiction(bounded: Claim, other: Claim): readonly Difference[] {
 }
 
 function after(states: number | undefined): string {
-  return states === undefined ? '' : ` after ${stepCount(states - 1)}`;
-}
-
-/** Formats a count, such as `3 steps`. */
-function stepCount(steps: number): string {
-  return `${steps} ${steps === 1 ? 'step' : 'steps'}`;
+  return states === undefined ? '' : ` after ${counted(states - 1, 'step')}`;
 }
 
 /** A run that is specified by operator names instead of a configuration, with its recorded result. Only Apalache supports such runs. */
@@ -199,19 +174,19 @@ export interface Run {
  * Compares Apalache's answer with the record. The verdicts must be equal. A success must reach the recorded bound, and a violation
  * must be of a requested invariant and within the bound. A missing or incomplete answer decides nothing.
  */
-export function compareRun(outcomes: Readonly<Partial<Record<EngineName, Outcome>>>, run: Run): Comparison {
+export function compareRun(outcomes: Outcomes, run: Run): Comparison {
   const outcome = outcomes.apalache;
   const answered = outcome?.kind === 'answer' && outcome.answer.verdict !== 'incomplete';
   if (!answered || (outcome.answer.verdict === 'ok' && !coversProperties(outcome.answer)))
     return { verdict: 'incomplete', differences: [], compared: [] };
-  const differences = differencesOf(outcome, run);
+  const differences = differencesOf(outcome.answer, run);
   return { verdict: differences.length > 0 ? 'disagree' : 'agree', differences, compared: ['apalache'] };
 }
 
-function differencesOf({ answer }: Extract<Outcome, { readonly kind: 'answer' }>, { result, length, byName }: Run): readonly Difference[] {
+function differencesOf(answer: Answer, { result, length, byName }: Run): readonly Difference[] {
   const { verdict, bound, property } = answer;
   const within = (steps: number | undefined): string =>
-    `ok within ${steps === undefined ? 'an unknown number of steps' : stepCount(steps)}`;
+    `ok within ${steps === undefined ? 'an unknown number of steps' : counted(steps, 'step')}`;
   if (verdict !== result || (verdict === 'ok' && bound !== length)) {
     const actual = verdict === 'ok' ? within(bound) : verdict;
     return [{ field: 'verdict', values: { apalache: actual, record: result === 'ok' ? within(length) : result } }];

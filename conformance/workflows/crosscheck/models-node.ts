@@ -44,7 +44,8 @@ interface ModelOptions extends SpecOptions {
 
 /** The models that the arguments name: `all`, folders of spec/, or specifications. @throws TlaError `usage` */
 export function modelsNamed(cwd: string, names: readonly string[], options: ModelOptions): readonly Subject[] {
-  const protocols = protocolFolders();
+  const root = join(packageRoot(), 'spec');
+  const protocols = readdirSync(root).filter((folder) => existsSync(join(root, folder, 'manifest.json')));
   const chosen = names.length === 0 ? ['all'] : names;
   const isSpec = (name: string): boolean => name !== 'all' && !protocols.includes(name);
   if ((options.config !== undefined || options.library?.length) && (names.length !== 1 || !chosen.every(isSpec)))
@@ -60,18 +61,10 @@ export function modelsNamed(cwd: string, names: readonly string[], options: Mode
   return subjects;
 }
 
-function specFolder(): string {
-  return join(packageRoot(), 'spec');
-}
-
-function protocolFolders(): readonly string[] {
-  const root = specFolder();
-  return readdirSync(root).filter((folder) => existsSync(join(root, folder, 'manifest.json')));
-}
-
 function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[] {
-  const folder = join(specFolder(), protocol);
-  const wanted = size === undefined ? ['small', 'default'] : size === 'all' ? EXPLORED : [size];
+  const folder = join(packageRoot(), 'spec', protocol);
+  const named = size === undefined ? ['small', 'default'] : [size];
+  const wanted = size === 'all' ? EXPLORED : named;
   const libraries = manifestLibraries(folder, folder).map((library) => resolve(folder, library));
   const manifest = manifestOf(folder);
   const features = featuresOf(manifest);
@@ -83,8 +76,8 @@ function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[
       config: join(folder, config),
       libraries,
       tooSlowForApalache: isTrue(manifest, 'tooSlowForApalache'),
-      ...(expected === undefined ? {} : { expected }),
-      ...(features.length === 0 ? {} : { features }),
+      expected,
+      features,
     }));
   return [...explored, ...symbolicModels(protocol, folder, manifest, wanted).map((subject) => ({ ...subject, libraries }))];
 }
@@ -95,16 +88,10 @@ function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   for (const source of [files.spec, files.config]) refusePipe(cwd, source);
   const [spec, config] = [resolve(cwd, files.spec.path), resolve(cwd, files.config.path)];
   const folder = dirname(spec);
-  const manifest = existsSync(join(folder, 'manifest.json')) ? manifestOf(folder) : undefined;
-  const expected = expectedFor(cwd, files);
-  const features = manifest === undefined ? [] : featuresOf(manifest);
+  const features = existsSync(join(folder, 'manifest.json')) ? featuresOf(manifestOf(folder)) : [];
   const libraries = [...(options.library ?? []).map((library) => resolve(cwd, library)), ...manifestLibraries(folder, folder)];
   const name = options.config === undefined ? files.spec.path : `${files.spec.path} with ${files.config.path}`;
-  return {
-    ...{ name, spec, config, libraries },
-    ...(expected === undefined ? {} : { expected }),
-    ...(features.length === 0 ? {} : { features }),
-  };
+  return { name, spec, config, libraries, expected: expectedFor(cwd, files), features };
 }
 
 /** The result that the configuration or a manifest states for this module. Without a manifest, a comment that cannot be read is taken for prose. */
@@ -160,14 +147,12 @@ function runOf(entry: JsonNode): Run | undefined {
   const result = textOf(entry, 'result');
   if (args === undefined || (result !== 'ok' && result !== 'safety')) return undefined;
   const [cinit, init, next] = ['cinit', 'init', 'next'].map((key) => textOf(args, key));
-  const [length, inv, features] = [numberOf(args, 'length'), textsOf(args, 'inv'), textsOf(args, 'features')];
+  const length = numberOf(args, 'length');
+  const inv = textsOf(args, 'inv');
+  const features = textsOf(args, 'features');
   if (cinit === undefined || init === undefined || next === undefined || length === undefined || inv.length === 0) return undefined;
-  return {
-    byName: { cinit, init, next, inv, ...(features.length === 0 ? {} : { features }) },
-    length,
-    deadlock: !isTrue(args, 'noDeadlock'),
-    result,
-  };
+  const byName = { cinit, init, next, inv, ...(features.length === 0 ? {} : { features }) };
+  return { byName, length, deadlock: !isTrue(args, 'noDeadlock'), result };
 }
 
 /** The arguments of `lockstep` that repeat a run. */

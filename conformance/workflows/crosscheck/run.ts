@@ -4,7 +4,7 @@ import { initialStatesOf, type Model, type Program, successorsOf, withoutPropert
 import { type Engine, EngineFailure, type EngineName, type Question, type StateGraph } from '../../engines/index.ts';
 import { ownModel, readState } from '../../engines/index-node.ts';
 import type { Expected } from '../../runner/index-node.ts';
-import { type Comparison, compare, compareRun, type Outcome, outcomeOf, type Run } from './compare.ts';
+import { type Comparison, compare, compareRun, type Outcome, type Outcomes, outcomeOf, type Run } from './compare.ts';
 
 /** A model to crosscheck. */
 export interface Subject {
@@ -14,7 +14,7 @@ export interface Subject {
   readonly spec: string;
   readonly config: string;
   readonly libraries: readonly string[];
-  readonly expected?: Expected;
+  readonly expected?: Expected | undefined;
   /** Experimental features of Apalache that the module needs. */
   readonly features?: readonly string[];
   /** Apalache is skipped, because it would need many minutes for a few steps of this model. */
@@ -29,8 +29,6 @@ export interface Report extends Comparison {
   /** If graphs were requested: the size of the matching graph, or the reason why none was compared. */
   readonly graph?: { readonly states: number; readonly steps: number } | { readonly why: string };
 }
-
-type Outcomes = Readonly<Partial<Record<EngineName, Outcome>>>;
 
 /** Larger graphs are not compared, because they must fit in memory. */
 const MAX_GRAPH_STATES = 20_000;
@@ -67,7 +65,8 @@ export async function crosscheck(
     }
     if (options.interrupted?.() === true) return reports;
     if (options.graphs === true && subject.run === undefined) plan ??= await graphPlan(subject, outcomes.embedded);
-    const told = { subject, outcomes, ...comparison(subject, outcomes, options) };
+    const comparison = subject.run === undefined ? compare(outcomes, subject.expected, options.workers) : compareRun(outcomes, subject.run);
+    const told = { subject, outcomes, ...comparison };
     const report = plan === undefined ? told : withGraph(told, plan);
     reports.push(report);
     options.onReport?.(report);
@@ -100,16 +99,8 @@ function withGraph(report: Report, plan: GraphPlan): Report {
   return { ...report, verdict: 'disagree', differences: [...report.differences, { field: 'graph', values: difference }] };
 }
 
-function comparison({ expected, run }: Subject, outcomes: Outcomes, options: CrosscheckOptions): Comparison {
-  return run === undefined ? compare(outcomes, expected, options) : compareRun(outcomes, run);
-}
-
-async function ask(
-  engine: Engine,
-  { spec, config, libraries, features, run, tooSlowForApalache }: Subject,
-  options: CrosscheckOptions,
-  graph: boolean,
-): Promise<Outcome> {
+async function ask(engine: Engine, subject: Subject, options: CrosscheckOptions, graph: boolean): Promise<Outcome> {
+  const { spec, config, libraries, features = [], run, tooSlowForApalache } = subject;
   const { workers, bound, timeLimit, onProgress, interrupted } = options;
   if (engine.name === 'apalache' && tooSlowForApalache === true) return { kind: 'not run', why: 'it is too slow for this model' };
   try {
@@ -120,7 +111,8 @@ async function ask(
       workers,
       ...(graph ? { graph } : {}),
       ...(engine.capabilities.check === 'bounded' ? { maxDepth: run?.length ?? bound } : {}),
-      ...(run === undefined ? (features === undefined ? {} : { byName: { features } }) : { byName: run.byName }),
+      ...(features.length === 0 ? {} : { byName: { features } }),
+      ...(run && { byName: run.byName }),
       ...(run === undefined || run.deadlock ? {} : { checkDeadlock: false }),
       ...(timeLimit === undefined ? {} : { timeLimit }),
       ...(onProgress === undefined ? {} : { onProgress }),
@@ -177,7 +169,7 @@ export function compareGraph(model: Model, graph: StateGraph): GraphComparison {
   const nodes = [...graph.nodes.values()].map(({ fingerprint, state, initial }): Node => {
     const told = readState(own.heap, state, `state ${fingerprint}`);
     const values = names.flatMap((name) => told.get(name) ?? []);
-    return { fingerprint, initial, values, key: keyOf(values) };
+    return { fingerprint, initial, values, key: values.join() };
   });
   return withProgram(own, (program) => {
     const inModel = nodes.filter(({ values }) => within(program, values));
@@ -187,7 +179,8 @@ export function compareGraph(model: Model, graph: StateGraph): GraphComparison {
     for (const node of inModel) {
       if (difference !== undefined) break;
       states++;
-      const ours = stepsFrom(program, node);
+      const successors = successorsOf(program, node.values).filter(({ values }) => within(program, values));
+      const ours = new Set(successors.map(({ label, values }) => stepOf(label.name, values.join())));
       steps += ours.size;
       difference = stepDifference(node, ours, theirs.get(node.key) ?? new Set());
     }
@@ -196,11 +189,7 @@ export function compareGraph(model: Model, graph: StateGraph): GraphComparison {
 }
 
 function initialDifference(program: Program, nodes: readonly Node[]): GraphComparison['difference'] {
-  const ours = new Set(
-    initialStatesOf(program)
-      .filter((values) => within(program, values))
-      .map(keyOf),
-  );
+  const ours = new Set(initialStatesOf(program).flatMap((values) => (within(program, values) ? values.join() : [])));
   const theirs = new Set(nodes.filter(({ initial }) => initial).map(({ key }) => key));
   if (same(ours, theirs)) return undefined;
   return { embedded: `${ours.size} initial states`, tlc: `${theirs.size} initial states, ${common(ours, theirs)} of them the same` };
@@ -215,14 +204,6 @@ function stepsOf(graph: StateGraph, nodes: ReadonlyMap<string, Node>): ReadonlyM
     steps.set(source.key, (steps.get(source.key) ?? new Set()).add(stepOf(action ?? '', target.key)));
   }
   return steps;
-}
-
-function stepsFrom(program: Program, { values }: Node): ReadonlySet<string> {
-  return new Set(
-    successorsOf(program, values)
-      .filter((s) => within(program, s.values))
-      .map((s) => stepOf(s.label.name, keyOf(s.values))),
-  );
 }
 
 function stepDifference(node: Node, ours: ReadonlySet<string>, theirs: ReadonlySet<string>): GraphComparison['difference'] {
@@ -243,10 +224,6 @@ function within(program: Program, values: readonly number[]): boolean {
 /** A step's key: the action's name without parameters, and the target state. */
 function stepOf(action: string, target: Key): string {
   return `${action.replace(/\(.*$/s, '')} ${target}`;
-}
-
-function keyOf(values: readonly number[]): Key {
-  return values.join();
 }
 
 function common(a: ReadonlySet<string>, b: ReadonlySet<string>): number {

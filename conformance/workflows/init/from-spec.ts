@@ -1,6 +1,6 @@
 /** Makes the project for `lockstep init --from`: the user's specification, its types, and skeletons of the code, the binding and a test. */
 import { existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
 import {
   initUpTo,
   levelOf,
@@ -26,7 +26,7 @@ import { pureSkeleton } from '../tla-to-ts/skeleton.ts';
 import type { SkeletonInput } from '../tla-to-ts/stubs.ts';
 import { constantSetsOf, smallestWith } from './constant-sets.ts';
 import { choicesOf, unnamedSteps } from './hints.ts';
-import { commonFiles, npmSettings, ownOrigin, type ProjectFile } from './project.ts';
+import { filesOf, npmSettings, ownOrigin, type ProjectFile } from './project.ts';
 import { shippedModel, shippedPath } from './shipped-model.ts';
 
 interface FromProject {
@@ -59,13 +59,13 @@ const MAX_INITIAL = 4;
 export async function projectFrom(cwd: string, path: string, folder: string, live = false): Promise<FromProject> {
   const brought = await loadUserSpec(cwd, path, live);
   const { specFolder, files: specFiles } = placed(cwd, brought, folder);
-  const spec = `${specFolder === '' ? '' : `${specFolder}/`}${brought.name}.tla`;
+  const spec = posix.join(specFolder, `${brought.name}.tla`);
   const { input, hints } = skeletonOf(brought, spec, live);
   const { code, binding, test } = live ? liveSkeleton(input) : pureSkeleton(input);
   const [first] = brought.configs;
-  const config = first === undefined || first.file === `${brought.name}.cfg` ? [] : ['--config', spec.replace(/[^/]*$/, first.file)];
+  const config = first.file === `${brought.name}.cfg` ? [] : ['--config', spec.replace(/[^/]*$/, first.file)];
   const command = shellWords(['lockstep', 'codegen', spec, ...config, ...(live ? ['--live'] : []), '--out', 'types.ts']);
-  const common = commonFiles(folder);
+  const common = filesOf(undefined, folder);
   const kept = common.filter((f) => existsSync(join(folder, f.path)));
   return {
     files: [
@@ -113,7 +113,7 @@ function placed(
   const all = [
     ...[...modules].map(([module, { text }]) => ({ path: `${module}.tla`, text })),
     ...configs.map(({ file, text }) => ({ path: file, text })),
-  ].map((f) => ({ ...f, path: specFolder === '' ? f.path : `${specFolder}/${f.path}` }));
+  ].map((f) => ({ ...f, path: posix.join(specFolder, f.path) }));
   return { specFolder, files: isHere ? all.filter((f) => !existsSync(join(folder, f.path))) : all };
 }
 
@@ -122,8 +122,7 @@ function skeletonOf(
   spec: string,
   live: boolean,
 ): { readonly input: SkeletonInput; readonly hints: readonly string[] } {
-  const model = configs[0]?.model;
-  if (model === undefined) throw new Error('internal: there is no configuration');
+  const [{ model }] = configs;
   const sets = constantSetsOf(model);
   const hints = unnamedSteps(model, learned, sets);
   const input: SkeletonInput = {
@@ -194,7 +193,7 @@ interface Specification {
   /** The source of each module, by module name. The root module comes first. */
   readonly modules: ReadonlyMap<string, Source>;
   /** The default configuration comes first. */
-  readonly configs: readonly UserConfig[];
+  readonly configs: readonly [UserConfig, ...UserConfig[]];
   readonly learned: Learned;
   /** Notes to print for the user. */
   readonly notes: readonly string[];
@@ -209,9 +208,9 @@ const TRIAL_STATES = 300;
 /** The values to try for a constant, most likely first. */
 function guessesFor(constant: string): readonly string[] {
   const letter = constant.toLowerCase().slice(0, 1);
-  const [set, itself] = [`{${letter}1, ${letter}2}`, constant];
+  const set = `{${letter}1, ${letter}2}`;
   const isNothing = /^(no(ne|thing|t?[A-Z_])|nil|null|empty|undef)/i.test(constant);
-  return [...(isNothing ? [itself, set] : [set, itself]), '2', '{1, 2}', 'TRUE'];
+  return [...(isNothing ? [constant, set] : [set, constant]), '2', '{1, 2}', 'TRUE'];
 }
 
 const MAX_GUESSES = 200;
@@ -240,14 +239,11 @@ async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<S
     made === undefined
       ? await configsOf(cwd, spec, name, load, notes)
       : [{ file: made.config.path, text: made.config.text, model: await load(made.config) }];
-  if (configs.length === 0) {
-    // The guess needs another name than an unusable configuration, which stays in place if the project is in the same folder.
-    const isTaken = existsSync(resolve(cwd, dirname(spec.path), `${name}.cfg`));
-    configs.push(await guessed(loadModule(root, read), `${name}${isTaken ? '_guess' : ''}.cfg`, load, notes));
-  }
-  const [first] = configs;
-  if (first === undefined) throw new Error('internal: there is no configuration');
-  return { name, modules, configs, learned: learn(first.model, { maxStates: MAX_STATES, partial: true, constants: live }), notes };
+  // A guess needs another name than an unusable configuration, which stays in place if the project is in the same folder.
+  const isTaken = existsSync(resolve(cwd, dirname(spec.path), `${name}.cfg`));
+  const first = configs[0] ?? (await guessed(loadModule(root, read), `${name}${isTaken ? '_guess' : ''}.cfg`, load, notes));
+  const learned = learn(first.model, { maxStates: MAX_STATES, partial: true, constants: live });
+  return { name, modules, configs: [first, ...configs.slice(1)], learned, notes };
 }
 
 type Load = (config: Source) => Promise<Model>;
@@ -284,15 +280,10 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
 async function guessed(module: ResolvedModule, file: string, load: Load, notes: string[]): Promise<UserConfig> {
   const behaviour = behaviourOf(module);
   const constants = module.constants.map((c) => c.name);
-  const guesses = constants.map(guessesFor);
-  const total = Math.min(
-    guesses.reduce((product, g) => product * g.length, 1),
-    MAX_GUESSES,
-  );
-  for (let n = 0; n < total && behaviour !== undefined; n++) {
-    const values = constants.map(
-      (c, i) => `  ${c} = ${guesses[i]?.[Math.floor(n / (guesses[i]?.length ?? 1) ** i) % (guesses[i]?.length ?? 1)]}`,
-    );
+  const combinations = constants.reduce((product, c) => product * guessesFor(c).length, 1);
+  for (let n = 0; n < Math.min(combinations, MAX_GUESSES) && behaviour !== undefined; n++) {
+    // Each digit of `n` chooses the value of one constant.
+    const values = constants.map(guessesFor).map((all, i) => `  ${constants[i]} = ${all[Math.floor(n / all.length ** i) % all.length]}`);
     const text = [...(values.length === 0 ? [] : [GUESSED, 'CONSTANTS', ...values]), behaviour, ''].join('\n');
     const model = await runs(load, { path: file, text });
     if (model === undefined) continue;

@@ -30,7 +30,8 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
     command: ['go', 'run', './adapter'],
     source: 'system.go',
     steps: (project) => {
-      const module = /^module\s+"?([^\s"]+)/m.exec(textOf(project, 'go.mod'))?.[1];
+      const manifest = join(project, 'go.mod');
+      const module = /^module\s+"?([^\s"]+)/m.exec(existsSync(manifest) ? readTextFile(manifest) : '')?.[1];
       return [
         ...(module === undefined ? ['Unless this folder is inside a Go module, run: go mod init MODULE'] : []),
         `Write adapter/main.go: import "${module ?? 'MODULE'}/lockstep", fill in a lockstep.Adapter, and call its Serve method.`,
@@ -58,10 +59,6 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
     steps: () => ['Write adapter.py: import lockstep, create a lockstep.Adapter, and call its serve method.'],
   },
 };
-
-function textOf(project: string, path: string): string {
-  return existsSync(join(project, path)) ? readTextFile(join(project, path)) : '';
-}
 
 export function libraryFiles(language: Language, part: 'paths' | 'raftPaths' = 'paths'): readonly ProjectFile[] {
   const originals = join(packageRoot(), 'conformance/runner/adapters', language);

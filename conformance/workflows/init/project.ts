@@ -29,16 +29,6 @@ export interface ProjectFile {
   readonly text: string;
 }
 
-/** The files of an example. @param project the folder of the project */
-export function filesOf(example: Example | 'raft', project: string): readonly ProjectFile[] {
-  return partsOf(['common', example], project);
-}
-
-/** The files that every project has. @param project the folder of the project */
-export function commonFiles(project: string): readonly ProjectFile[] {
-  return partsOf(['common'], project);
-}
-
 export function templateFiles(name: string): readonly ProjectFile[] {
   const folder = join(packageRoot(), TEMPLATES, name);
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -48,9 +38,10 @@ export function templateFiles(name: string): readonly ProjectFile[] {
   });
 }
 
-function partsOf(parts: readonly string[], project: string): readonly ProjectFile[] {
-  const isApplication = parts.includes(APPLICATION);
-  const files = parts
+/** The files that every project has, followed by the files of the example, if there is one. @param project the folder of the project */
+export function filesOf(example: Example | 'raft' | undefined, project: string): readonly ProjectFile[] {
+  const isApplication = example === APPLICATION;
+  const files = (example === undefined ? ['common'] : ['common', example])
     .flatMap(templateFiles)
     .map(({ path, text }) => ({ path, text: path === 'package.json' ? manifestText(text, project, isApplication) : text }));
   const allowed = npmSettings(ownOrigin(project)).map((setting): ProjectFile => {

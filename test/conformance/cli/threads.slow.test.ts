@@ -131,7 +131,7 @@ describe('several models', () => {
     [
       'whose thread ends',
       "short('a', { actions: () => process.exit(0) }), short('b')",
-      70,
+      1,
       /a\/m was not compared, because the thread exited with code 0/,
     ],
   ])(

@@ -4,7 +4,7 @@ import { initialLayout, type Model } from '../../../../conformance/checker/index
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Binding, LockstepResult, Relation } from '../../../../conformance/runner/index.ts';
 import type { Search } from '../../../../conformance/workflows/conform/model-report.ts';
-import { runModel } from '../../../../conformance/workflows/conform/run.ts';
+import { ModelRun } from '../../../../conformance/workflows/conform/run.ts';
 
 const INIT = 'x = 0 /\\ y = 4 /\\ sent = {} /\\ grows = [k \\in {0} |-> 0] /\\ fixed = grows';
 
@@ -46,7 +46,8 @@ function resultOf(relation: Relation, task: Search, change: Change): LockstepRes
     }),
     source: (name) => ({ file: '', name }),
   };
-  return runModel(modelOf(), binding, task, { progress() {}, warn() {} }, { coverage: false, states: 0, isShipped: false, audit: 'all' });
+  const options = { task, coverage: false, states: 0, isShipped: false, audit: 'all', onProgress() {}, onWarning() {} } as const;
+  return new ModelRun(modelOf(), options).pure(binding);
 }
 
 test('the guess splits sets and functions, unless Init fails', () => {

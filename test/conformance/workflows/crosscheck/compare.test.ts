@@ -20,7 +20,7 @@ function comparison({ record, workers = 1, ...said }: Said): Comparison {
       return words === undefined ? [] : [[name, outcomeOf(answer(name, words), fake(name).capabilities)]];
     }),
   );
-  return compare(outcomes, record, { workers });
+  return compare(outcomes, record, workers);
 }
 
 /** The differing fields, with each engine's value. */
@@ -113,7 +113,7 @@ describe('incomplete comparisons', () => {
       tlc: outcomeOf(answer('tlc'), fake('tlc').capabilities),
       apalache: { kind: 'failed', why: 'killed', output: '' },
     } as const;
-    expect(compare(outcomes, undefined, { workers: 1 })).toMatchObject({ verdict: 'incomplete', compared: ['embedded', 'tlc'] });
+    expect(compare(outcomes, undefined, 1)).toMatchObject({ verdict: 'incomplete', compared: ['embedded', 'tlc'] });
   });
 });
 
