@@ -75,11 +75,13 @@ async function measure({ systems, operations, clients, rounds, seconds, tools }:
 
 /** Starts a fresh cluster, and stops it after `use`. */
 async function withCluster(system: System, scratch: string, use: (running: Running) => Promise<void>): Promise<void> {
-  const running = await system.start(scratch);
+  const data = mkdtempSync(join(scratch, 'data-'));
+  const running = await system.start(data);
   try {
     await use(running);
   } finally {
     await running.stop();
+    rmSync(data, { recursive: true, force: true });
   }
 }
 
@@ -109,7 +111,7 @@ function toolsTable({ tools }: All, systems: readonly System[]): readonly string
   ];
 }
 
-function textOf(all: All, { systems, operations, clients, rounds, seconds }: Plan, conditions: readonly string[]): string {
+function figuresText(all: All, { systems, operations, clients, rounds, seconds }: Plan, conditions: readonly string[]): string {
   const rows = operations.flatMap((operation) =>
     clients.flatMap((count) => systems.map(({ name }) => row(all.own, name, count, operation))),
   );
@@ -154,7 +156,7 @@ async function main(scratch: string): Promise<void> {
   if (operations.length !== values.operations.split(',').length) throw new Error(`the operations are ${OPERATIONS.join(' and ')}`);
   const plan: Plan = { systems, operations, clients: numbers(values.clients), rounds, seconds, tools: values.tools };
   const conditions = [machineText(), `lockstep ${commitText()}, Node ${process.version}; ${version ?? 'no etcd'}`];
-  const text = textOf(await measure(plan, scratch), plan, conditions);
+  const text = figuresText(await measure(plan, scratch), plan, conditions);
   console.log(text);
   if (values.write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench-cluster'));
 }

@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { protocolName } from '../src/replica/protocols/index.ts';
 import { machineText } from './bench/process.ts';
 import type { Order, Report, Setup } from './cluster-bench/large-member.ts';
-import { freePorts, stopped } from './cluster-bench/systems.ts';
+import { askMember, freePorts, stopped } from './cluster-bench/systems.ts';
 
 const { values } = parseArgs({
   options: {
@@ -32,17 +32,8 @@ const members = Object.fromEntries(['a', 'b', 'c'].map((name) => [name, addressO
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-bench-large-state-'));
 const children: Map<string, ChildProcess> = new Map();
 
-/** Sends an order, if there is one, and waits for the member's next message. @throws Error if the member ends first */
 function ask(name: string, order?: Order): Promise<Report> {
-  const child = children.get(name) ?? assert.fail(`${name} is not running`);
-  if (order !== undefined) child.send(order);
-  return new Promise((resolve, reject) => {
-    const ended = (): void => reject(new Error(`${name} has ended`));
-    child.once('exit', ended).once('message', (report: Report) => {
-      child.off('exit', ended);
-      resolve(report);
-    });
-  });
+  return askMember(children.get(name) ?? assert.fail(`${name} is not running`), order);
 }
 
 function start(name: string): Promise<Report> {

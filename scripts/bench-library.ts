@@ -3,7 +3,7 @@
  * docs/benchmarks.md. It needs Linux.
  */
 import assert from 'node:assert/strict';
-import { type ChildProcess, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,11 +13,10 @@ import { parseArgs } from 'node:util';
 import { commitText, machineText } from './bench/process.ts';
 import { median } from './bench/runs.ts';
 import { megabytes, replaceFigures } from './bench/tables.ts';
-import { type Load, pairsOf, respClient, run } from './cluster-bench/load.ts';
+import { connected, type Load, pairsOf, respClient, run } from './cluster-bench/load.ts';
 import type { Order, Setup } from './cluster-bench/member.ts';
-import { Nodes, SERVERS } from './cluster-bench/nodes.ts';
-import { freePorts, stopped } from './cluster-bench/systems.ts';
-import { RedisClient } from './nemesis/cluster/redis-client.ts';
+import { SERVERS, Servers } from './cluster-bench/nodes.ts';
+import { askMember, freePorts, stopped } from './cluster-bench/systems.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const PAGE = join(root, 'docs/benchmarks.md');
@@ -37,33 +36,23 @@ interface Cluster {
 }
 
 async function store(folder: string): Promise<Cluster> {
-  const nodes = new Nodes(folder, 'raft', await freePorts(30));
+  const nodes = new Servers(folder, 'raft', await freePorts(30));
   for (const server of SERVERS) nodes.start(server);
   return {
     fill: async (load) => {
-      while ((await nodes.get(0, '/ready')) === undefined) await sleep(100);
-      const client = (await RedisClient.open(nodes.respPort(0))) ?? assert.fail('the store does not listen');
+      while ((await nodes.ask(0, '/ready')) === undefined) await sleep(100);
+      const client = await connected(nodes.respPort(0));
       for (const pairs of pairsOf(load, 1000)) await client.ask('MSET', ...pairs.flat());
       assert.deepEqual(await client.ask('DBSIZE'), { type: 'integer', value: load.keys });
       client.close();
     },
     rate: async (load) => (await run(load, (n) => respClient(nodes.respPort(n % SERVERS.length)), SERVERS.length)).rate,
     peaks: async () => SERVERS.map((server) => nodes.memory(server, 'VmHWM')),
-    stop: () => Promise.all(SERVERS.map((server) => nodes.stop(server, 'SIGKILL'))),
+    stop: () => nodes.close(),
   };
 }
 
-/** Sends an order, if there is one, and waits for the member's next message. @throws Error if the member ends first */
-function ask(child: ChildProcess, order?: Order): Promise<number> {
-  if (order !== undefined) child.send(order);
-  return new Promise((resolve, reject) => {
-    const ended = (code: number | null): void => reject(new Error(`a member ended with ${code}`));
-    child.once('exit', ended).once('message', (answer: number) => {
-      child.off('exit', ended);
-      resolve(answer);
-    });
-  });
-}
+const ask = askMember<Order, number>;
 
 async function library(folder: string, state: Setup['state']): Promise<Cluster> {
   const first = await freePorts(NAMES.length);

@@ -1,12 +1,12 @@
 /** Measures memory, disk space, restarts and catching up with a large data set: `npm run bench-restart`. docs/operating.md gives the method. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { commitText, machineText, watchSteal } from './bench/process.ts';
 import { keyOf } from './cluster-bench/load.ts';
-import { Nodes, SERVERS } from './cluster-bench/nodes.ts';
+import { SERVERS, Servers } from './cluster-bench/nodes.ts';
 import { type DataSet, fill, Writers } from './cluster-bench/writers.ts';
 import { until } from './until.ts';
 
@@ -17,10 +17,10 @@ const SETTLE = 30_000;
 
 const megabytes = (bytes: number): number => Math.round(bytes / 1e6);
 
-const isReady = async (nodes: Nodes, server: number): Promise<boolean> => (await nodes.get(server, '/ready')) !== undefined;
+const isReady = async (nodes: Servers, server: number): Promise<boolean> => (await nodes.ask(server, '/ready')) !== undefined;
 
 /** Overwrites every key, and samples the largest memory and folder of any server. Then kills all servers, and times the first read. */
-async function size(nodes: Nodes, data: DataSet): Promise<Figures> {
+async function size(nodes: Servers, data: DataSet): Promise<Figures> {
   let [memory, disk] = [0, 0];
   const timer = setInterval(() => {
     memory = Math.max(memory, ...SERVERS.map((server) => nodes.memory(server)));
@@ -40,8 +40,8 @@ async function size(nodes: Nodes, data: DataSet): Promise<Figures> {
 }
 
 /** The smallest bucket of the event loop's histogram that holds 99.9 percent of a server's samples, in milliseconds. */
-async function loopDelay(nodes: Nodes, server: number): Promise<number> {
-  const metrics = (await nodes.get(server, '/metrics')) ?? '';
+async function loopDelay(nodes: Servers, server: number): Promise<number> {
+  const metrics = (await nodes.ask(server, '/metrics')) ?? '';
   const buckets = [...metrics.matchAll(/^lockstep_event_loop_delay_seconds_bucket\{.*le="(.+)"\} (\d+)$/gm)];
   const bound = buckets.find(([, , count]) => Number(count) >= 0.999 * Number(buckets.at(-1)?.[2]))?.[1];
   if (bound === undefined) throw new Error(`n${server} has no histogram of its event loop`);
@@ -49,7 +49,7 @@ async function loopDelay(nodes: Nodes, server: number): Promise<number> {
 }
 
 /** Restarts the servers one by one as the manual says, during 500 writes a second. The leader comes first. */
-async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
+async function rolling(nodes: Servers, data: DataSet): Promise<Figures> {
   const writers = new Writers(nodes, data, 500);
   const leader = await nodes.leader();
   let [start, ready] = [0, 0];
@@ -80,7 +80,7 @@ async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
 }
 
 /** Kills a follower, overwrites every key, and starts the follower while the others take half of the cluster's peak load. */
-async function catchUp(nodes: Nodes, data: DataSet): Promise<Figures> {
+async function catchUp(nodes: Servers, data: DataSet): Promise<Figures> {
   await sleep(SETTLE);
   const unlimited = new Writers(nodes, data, Number.POSITIVE_INFINITY);
   await sleep(8000);
@@ -102,7 +102,7 @@ async function catchUp(nodes: Nodes, data: DataSet): Promise<Figures> {
   };
 }
 
-const PARTS: Readonly<Record<string, (nodes: Nodes, data: DataSet) => Promise<Figures>>> = { size, rolling, 'catch-up': catchUp };
+const PARTS: Readonly<Record<string, (nodes: Servers, data: DataSet) => Promise<Figures>>> = { size, rolling, 'catch-up': catchUp };
 
 const { values } = parseArgs({
   options: {
@@ -122,7 +122,7 @@ const parts = values.parts.split(',').map((name) => {
 
 async function measure(protocol: string): Promise<Figures> {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-bench-restart-'));
-  const nodes = new Nodes(folder, protocol, Number(values.port));
+  const nodes = new Servers(folder, protocol, Number(values.port));
   let figures: Figures = {};
   try {
     for (const server of SERVERS) nodes.start(server);
@@ -136,8 +136,7 @@ async function measure(protocol: string): Promise<Figures> {
     }
     return figures;
   } finally {
-    await Promise.all(SERVERS.map((server) => nodes.stop(server, 'SIGKILL')));
-    rmSync(folder, { recursive: true, force: true });
+    await nodes.close();
   }
 }
 

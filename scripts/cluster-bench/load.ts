@@ -146,10 +146,15 @@ export async function etcdClient(port: number): Promise<Client> {
   };
 }
 
-/** Connects to a node with the Redis protocol. @throws Error if the connection fails */
-export async function respClient(port: number): Promise<Client> {
+export async function connected(port: number): Promise<RedisClient> {
   const client = await RedisClient.open(port);
   if (client === undefined) throw new Error(`nobody listens on port ${port}`);
+  return client;
+}
+
+/** Connects to a node with the Redis protocol. @throws Error if the connection fails */
+export async function respClient(port: number): Promise<Client> {
+  const client = await connected(port);
   const ask = async (...words: readonly string[]): Promise<void> => {
     const reply = await client.ask(...words);
     if (reply === undefined) throw new Error(`the node on port ${port} closed the connection`);

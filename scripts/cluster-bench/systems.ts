@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tryPort } from '../../conformance/clusters/local/nodes.ts';
 import { type Client, etcdClient, respClient } from './load.ts';
 
 /**
@@ -57,37 +57,38 @@ const START_MS = 60_000;
 export interface Running {
   /** Creates the n-th client. Clients are spread over the nodes. */
   connect(n: number): Promise<Client>;
-  /** Creates a client of the given node. */
-  connectTo(node: number): Promise<Client>;
   /** The port of each node for clients. */
   readonly ports: readonly number[];
-  stop(): Promise<void>;
+  stop(): Promise<unknown>;
 }
 
 export interface System {
   readonly name: string;
   /** Writes per second, as measured by the third-party load generator. @throws Error if it is not installed */
   toolRate(ports: readonly number[]): Promise<number>;
-  start(scratch: string): Promise<Running>;
+  /** @param data an empty folder */
+  start(data: string): Promise<Running>;
 }
 
 /** Finds `count` consecutive free ports, and returns the first. */
 export async function freePorts(count: number): Promise<number> {
   for (let first = 20_000; first < 60_000; first += 97) {
-    const taken = await Promise.all(Array.from({ length: count }, (_, n) => isFree(first + n)));
-    if (taken.every((free) => free)) return first;
+    const ports = await Promise.all(Array.from({ length: count }, (_, n) => tryPort(first + n)));
+    if (!ports.includes(undefined)) return first;
   }
   throw new Error(`there are no ${count} free ports in a row`);
 }
 
-async function isFree(port: number): Promise<boolean> {
-  const server = createServer();
-  const free = await new Promise<boolean>((resolve) => {
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => resolve(true));
+/** Sends an order, if there is one, and waits for the member's next message. @throws Error if the member ends first */
+export function askMember<Order extends object, Answer>(child: ChildProcess, order?: Order): Promise<Answer> {
+  if (order !== undefined) child.send(order);
+  return new Promise((resolve, reject) => {
+    const ended = (code: number | null): void => reject(new Error(`the member ${child.spawnargs.at(-1)} ended with ${code}`));
+    child.once('exit', ended).once('message', (answer: Answer) => {
+      child.off('exit', ended);
+      resolve(answer);
+    });
   });
-  if (free) await new Promise((closed) => server.close(closed));
-  return free;
 }
 
 export async function stopped(child: ChildProcess): Promise<void> {
@@ -100,9 +101,11 @@ export async function stopped(child: ChildProcess): Promise<void> {
 async function serving(
   name: string,
   children: readonly ChildProcess[],
-  connect: (n: number) => Promise<Client>,
+  first: number,
+  clientOf: (port: number) => Promise<Client>,
   said = (): string => '',
-): Promise<void> {
+): Promise<Running> {
+  const connect = (n: number): Promise<Client> => clientOf(first + (n % NODES));
   const end = Date.now() + START_MS;
   const fail = (why: string): never => {
     for (const child of children) child.kill('SIGTERM');
@@ -120,6 +123,7 @@ async function serving(
       await sleep(100);
     }
   }
+  return { connect, ports: [first, first + 1, first + 2], stop: () => Promise.all(children.map(stopped)) };
 }
 
 /** The suffix of a protocol name that turns on lease reads. */
@@ -133,35 +137,15 @@ export function lockstep(bin: string, called: string): System {
   return {
     name,
     toolRate: redisBenchmark,
-    start: async (scratch) => {
-      const data = mkdtempSync(join(scratch, 'lockstep-'));
+    start: async (data) => {
       const first = await freePorts(NODES);
-      const args = [
-        bin,
-        'cluster',
-        '--nodes',
-        String(NODES),
-        '--protocol',
-        protocol,
-        '--data',
-        data,
-        '--resp-port',
-        String(first),
-        ...reads,
-      ];
+      const args = [bin, 'cluster', '--nodes', `${NODES}`, '--protocol', protocol, '--data', data, '--resp-port', `${first}`, ...reads];
       const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
       let said = '';
       child.stderr.on('data', (text: Buffer) => {
         said = `${said}${text}`.slice(-2000);
       });
-      const connectTo = (node: number): Promise<Client> => respClient(first + node);
-      const connect = (n: number): Promise<Client> => connectTo(n % NODES);
-      await serving(name, [child], connect, () => said);
-      const stop = async (): Promise<void> => {
-        await stopped(child);
-        rmSync(data, { recursive: true, force: true });
-      };
-      return { connect, connectTo, ports: [first, first + 1, first + 2], stop };
+      return serving(name, [child], first, respClient, () => said);
     },
   };
 }
@@ -177,8 +161,7 @@ export function etcd(program: string): System {
   return {
     name: 'etcd',
     toolRate: etcdCheckPerf,
-    start: async (scratch) => {
-      const data = mkdtempSync(join(scratch, 'etcd-'));
+    start: async (data) => {
       const first = await freePorts(2 * NODES);
       const peer = (n: number): string => `http://127.0.0.1:${first + NODES + n}`;
       const all = Array.from({ length: NODES }, (_, n) => `e${n}=${peer(n)}`).join(',');
@@ -198,14 +181,7 @@ export function etcd(program: string): System {
         const cluster = ['--initial-cluster', all, '--initial-cluster-state', 'new', '--log-level', 'error'];
         return spawn(program, ['--name', `e${n}`, '--data-dir', join(data, `e${n}`), ...urls, ...cluster], { stdio: 'ignore' });
       });
-      const connectTo = (node: number): Promise<Client> => etcdClient(first + node);
-      const connect = (n: number): Promise<Client> => connectTo(n % NODES);
-      await serving('etcd', children, connect);
-      const stop = async (): Promise<void> => {
-        await Promise.all(children.map(stopped));
-        rmSync(data, { recursive: true, force: true });
-      };
-      return { connect, connectTo, ports: [first, first + 1, first + 2], stop };
+      return serving('etcd', children, first, etcdClient);
     },
   };
 }

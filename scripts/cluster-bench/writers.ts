@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RedisClient } from '../nemesis/cluster/redis-client.ts';
-import { keyOf } from './load.ts';
-import { type Nodes, SERVERS } from './nodes.ts';
+import { connected, keyOf } from './load.ts';
+import { SERVERS, type Servers } from './nodes.ts';
 
 /** Clients that write a large data set. Values are random Base64, so that compression gains little. */
 
@@ -16,12 +16,6 @@ const NOISE = randomBytes(2 ** 24).toString('base64');
 function randomValue(length: number): string {
   const from = Math.floor(Math.random() * (NOISE.length - length));
   return NOISE.slice(from, from + length);
-}
-
-async function connected(port: number): Promise<RedisClient> {
-  const client = await RedisClient.open(port);
-  if (client === undefined) throw new Error(`nobody listens on port ${port}`);
-  return client;
 }
 
 /** Writes every key once, as fast as possible. @throws Error if a write fails */
@@ -54,7 +48,7 @@ export interface Seen {
 
 /** Fifty clients that overwrite random keys at a fixed rate. A client whose write fails repeats it at the next server. */
 export class Writers {
-  private readonly nodes: Nodes;
+  private readonly nodes: Servers;
   private readonly data: DataSet;
   private readonly began: number = performance.now();
   private readonly running: readonly Promise<void>[];
@@ -64,8 +58,9 @@ export class Writers {
   private readonly counts = { writes: 0, longest: 0, unknown: 0 };
 
   /** @param rate writes per second, or Infinity @param servers where the clients start */
-  constructor(nodes: Nodes, data: DataSet, rate: number, servers: readonly number[] = SERVERS) {
-    [this.nodes, this.data] = [nodes, data];
+  constructor(nodes: Servers, data: DataSet, rate: number, servers: readonly number[] = SERVERS) {
+    this.nodes = nodes;
+    this.data = data;
     this.running = Array.from({ length: CLIENTS }, (_, n) => this.run(n, (1000 * CLIENTS) / rate, servers[n % servers.length] ?? 0));
   }
 

@@ -1,5 +1,6 @@
 /** Starts and stops the processes of a cluster's nodes, chooses their ports, and replaces a node with a new one. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { request } from 'node:http';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -36,8 +37,8 @@ export class Nodes {
   private readonly lives: Map<string, ProcessState> = new Map();
   private isEnding = false;
 
-  /** @param temporary a folder to remove when all nodes have ended */
-  constructor(launches: readonly Launch[], temporary: string | undefined) {
+  /** @param temporary a folder to remove when all nodes have ended @param onEnded is called whenever a node ends */
+  constructor(launches: readonly Launch[], temporary: string | undefined, onEnded?: (name: string, how: string) => void) {
     this.launches = new Map(launches.map((launch) => [launch.name, launch]));
     const args = [...nodeArgs(new URL('./keeper.ts', import.meta.url)), ...(temporary === undefined ? [] : [temporary])];
     this.keeper = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], detached: true, windowsHide: true });
@@ -51,6 +52,7 @@ export class Nodes {
     this.keeper.on('message', (message: FromKeeper) => {
       if (message.k === 'started') this.lives.set(message.name, { is: 'running', pid: message.pid, isPaused: false });
       else this.lives.set(message.name, { is: 'down', why: message.how });
+      if (message.k === 'ended') onEnded?.(message.name, message.how);
     });
     for (const name of this.launches.keys()) this.start(name);
   }
@@ -74,10 +76,15 @@ export class Nodes {
   async relaunch(launch: Launch): Promise<void> {
     const { name } = launch;
     this.launches.set(name, launch);
-    this.signal(name, 'SIGCONT');
-    this.signal(name, 'SIGTERM');
-    while (this.life(name).is === 'running') await sleep(20);
+    if (this.life(name).is === 'running') await this.end(name, 'SIGTERM');
     if (!this.isEnding) this.start(name);
+  }
+
+  /** Sends a signal, and waits until the node has ended. */
+  async end(name: string, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    if (signal === 'SIGTERM') this.signal(name, 'SIGCONT');
+    this.signal(name, signal);
+    while (this.life(name).is === 'running') await sleep(20);
   }
 
   /** Kills a node without warning, like a crash. */
@@ -92,13 +99,8 @@ export class Nodes {
   /** Stops all nodes gracefully, and kills those that take too long. */
   async stop(): Promise<void> {
     this.isEnding = true;
-    const names = [...this.launches.keys()];
-    for (const name of names) {
-      this.signal(name, 'SIGCONT');
-      this.signal(name, 'SIGTERM');
-    }
-    const end = performance.now() + STOP_TIMEOUT_MS;
-    while (performance.now() < end && names.some((name) => this.life(name).is === 'running')) await sleep(20);
+    const ends = [...this.launches.keys()].map((name) => this.end(name, 'SIGTERM'));
+    await Promise.race([Promise.all(ends), sleep(STOP_TIMEOUT_MS, undefined, { ref: false })]);
     if (this.keeper.connected) this.keeper.disconnect();
     await this.gone;
   }
@@ -116,17 +118,13 @@ export class Nodes {
 }
 
 /** Binds a port and releases it again. 0 selects any free port. @returns the port, or undefined if it is in use */
-async function tryPort(port: number): Promise<number | undefined> {
-  const server = createServer();
-  const found = await new Promise<number | undefined>((resolve) => {
-    server.once('error', () => resolve(undefined));
-    server.listen(port, '127.0.0.1', () => {
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : undefined);
-    });
-  });
-  if (found !== undefined) await new Promise((closed) => server.close(closed));
-  return found;
+export async function tryPort(port: number): Promise<number | undefined> {
+  const server = createServer().listen(port, '127.0.0.1');
+  await once(server, 'listening').catch(() => {});
+  const address = server.address();
+  if (address === null || typeof address === 'string') return undefined;
+  await once(server.close(), 'close');
+  return address.port;
 }
 
 /** Chooses free ports, and never the same port twice. */
@@ -198,7 +196,10 @@ export class Members {
     trace?: string,
     { leaseReads, acceptQuorum }: { readonly leaseReads?: true; readonly acceptQuorum?: number } = {},
   ) {
-    [this.folder, this.roster, this.ports, this.trace] = [folder, roster, ports, trace];
+    this.folder = folder;
+    this.roster = roster;
+    this.ports = ports;
+    this.trace = trace;
     this.program = program;
     this.more = [
       ...(leaseReads === true ? ['--lease-reads'] : []),

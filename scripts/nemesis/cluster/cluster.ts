@@ -1,9 +1,9 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Nodes } from '../../../conformance/clusters/local/nodes.ts';
 import { RedisClient } from './redis-client.ts';
 
 /** A local cluster whose servers connect through proxies that can block or delay traffic. */
@@ -87,7 +87,9 @@ export class Links {
 
   /** @param first the port of the first link @param target the port of each server */
   constructor(places: number, count: number, first: number, target: (server: number) => number) {
-    [this.places, this.count, this.first] = [places, count, first];
+    this.places = places;
+    this.count = count;
+    this.first = first;
     const all = this.pairs().map(([from, to]) => [`${from} ${to}`, new Link(target(to))] as const);
     this.links = new Map(all);
   }
@@ -154,7 +156,9 @@ export class Cluster {
   readonly links: Links;
   readonly servers: readonly number[];
   private readonly options: ClusterOptions;
-  private readonly processes: Map<number, ChildProcess> = new Map();
+  private readonly nodes: Nodes;
+  /** The names of the servers whose end would be unexpected. */
+  private readonly watched: Set<string> = new Set();
   /** The names of all servers that were ever started. */
   private readonly started: Set<string> = new Set();
   /** How many times each server has been replaced. */
@@ -166,12 +170,8 @@ export class Cluster {
     this.replaced = this.servers.map(() => 0);
     const { nodes, spares, port } = options;
     this.links = new Links(nodes, nodes * (spares + 1), port + 3 * STRIDE, (n) => port + n);
-    process.on('exit', this.killAll);
+    this.nodes = new Nodes([], undefined, (name, how) => this.watched.delete(name) && options.died(name, how));
   }
-
-  private readonly killAll = (): void => {
-    for (const child of this.processes.values()) child.kill('SIGKILL');
-  };
 
   name(server: number): string {
     return `n${this.numberOf(server) + 1}`;
@@ -213,7 +213,7 @@ export class Cluster {
 
   /** Starts the process without waiting until it is ready. */
   start(server: number, program: string = this.options.program): void {
-    const { protocol, folder, died, traces } = this.options;
+    const { protocol, traces } = this.options;
     const name = this.name(server);
     mkdirSync(this.dataOf(server), { recursive: true });
     const ports = ['--resp-port', String(this.respPort(server)), '--http-port', String(this.httpPort(server))];
@@ -221,60 +221,48 @@ export class Cluster {
     const times = ['--heartbeat', String(ELECTION / 10), '--election', String(ELECTION)];
     const trace = traces ? ['--trace', this.traceOf(name)] : [];
     this.started.add(name);
-    const log = openSync(join(folder, `${name}.log`), 'a');
     const { node, command } = this.options.args(server);
     const args = [...node, program, 'node', ...flags, ...times, ...trace, '--protocol', protocol, ...command];
-    const child = spawn(process.execPath, args, { stdio: ['ignore', log, log] });
-    closeSync(log);
-    this.processes.set(server, child);
-    child.once('exit', (code, signal) => {
-      if (this.processes.get(server) !== child) return;
-      this.processes.delete(server);
-      died(name, signal ?? `exit code ${code}`);
-    });
+    this.watched.add(name);
+    void this.nodes.relaunch({ name, args, log: this.logFile(server) });
   }
 
   async end(server: number, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
-    const child = this.processes.get(server);
-    if (child === undefined) return;
-    this.processes.delete(server);
-    const exit = once(child, 'exit');
-    child.kill(signal);
-    await exit;
-    appendFileSync(join(this.options.folder, `${this.name(server)}.log`), `-- ended with ${signal} --\n`);
+    if (!this.watched.delete(this.name(server))) return;
+    await this.nodes.end(this.name(server), signal);
+    appendFileSync(this.logFile(server), `-- ended with ${signal} --\n`);
   }
 
   /**
    * Waits for an expected exit.
-   * @param isOver returns true to stop waiting @returns the exit code or signal, or undefined if the process is still running
+   * @param isOver returns true to stop waiting @returns a signal or, for example, `exit code 1`, or undefined if the process is still running
    */
-  async endOf(server: number, milliseconds: number, isOver: () => boolean = () => false): Promise<number | string | undefined> {
-    const child = this.processes.get(server);
-    if (child === undefined) throw new Error(`${this.name(server)} does not run`);
-    this.processes.delete(server);
-    let how: number | string | undefined;
-    const exit = once(child, 'exit').then(([code, signal]) => {
-      how = code ?? signal;
-    });
+  async endOf(server: number, milliseconds: number, isOver: () => boolean = () => false): Promise<string | undefined> {
+    const name = this.name(server);
+    if (!this.watched.delete(name)) throw new Error(`${name} does not run`);
     const until = performance.now() + milliseconds;
-    while (how === undefined && !isOver() && performance.now() < until) await Promise.race([exit, sleep(20)]);
-    if (how === undefined) this.processes.set(server, child);
-    return how;
+    while (this.nodes.life(name).is === 'running' && !isOver() && performance.now() < until) await sleep(20);
+    const life = this.nodes.life(name);
+    if (life.is === 'down') return life.why;
+    this.watched.add(name);
+    return undefined;
   }
 
   /** The server's log output. */
   logOf(server: number): string {
-    return readFileSync(join(this.options.folder, `${this.name(server)}.log`), 'utf8');
+    return readFileSync(this.logFile(server), 'utf8');
   }
 
   /** Limits the size of the server's files. @returns false if `prlimit` fails or is missing */
   limitFiles(server: number, bytes: number | 'unlimited'): boolean {
-    const pid = this.processes.get(server)?.pid;
-    return spawnSync('prlimit', ['--pid', String(pid), `--fsize=${bytes}:`]).status === 0;
+    const life = this.nodes.life(this.name(server));
+    return life.is === 'running' && spawnSync('prlimit', ['--pid', String(life.pid), `--fsize=${bytes}:`]).status === 0;
   }
 
   pause(server: number, isPaused: boolean): void {
-    this.processes.get(server)?.kill(isPaused ? 'SIGSTOP' : 'SIGCONT');
+    const name = this.name(server);
+    if (isPaused) this.nodes.pause(name);
+    else if (this.watched.has(name)) this.nodes.start(name);
   }
 
   /** A server that reports itself as the leader. */
@@ -285,15 +273,18 @@ export class Cluster {
   }
 
   async close(): Promise<void> {
-    for (const server of this.servers) this.pause(server, false);
     await Promise.all(this.servers.map((server) => this.end(server)));
     this.links.close();
-    process.off('exit', this.killAll);
+    await this.nodes.stop();
   }
 
   /** The unique number of the server that now holds this position. */
   private numberOf(server: number): number {
     return server + (this.replaced[server] ?? 0) * this.options.nodes;
+  }
+
+  private logFile(server: number): string {
+    return `${this.dataOf(server)}.log`;
   }
 
   private traceOf(name: string): string {

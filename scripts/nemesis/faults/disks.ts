@@ -223,7 +223,7 @@ export const diskFull: Fault = {
     const how = await cluster.endOf(server, NOTICED);
     isOver = true;
     await filling;
-    if (how !== 70)
+    if (how !== 'exit code 70')
       throw new Problem(
         'safety',
         `${name} cannot write to its disk, and ${how === undefined ? 'goes on' : `ended with ${how}, not with 70`}`,
@@ -243,7 +243,7 @@ async function notice(cluster: Cluster, server: number, what: string, expected: 
   const name = cluster.name(server);
   cluster.start(server);
   const how = await cluster.endOf(server, NOTICED, says(SERVES));
-  if (expected === 'refuses' ? how === 1 && says(REFUSAL)() : how === undefined && says(DROPPED)()) return;
+  if (expected === 'refuses' ? how === 'exit code 1' && says(REFUSAL)() : how === undefined && says(DROPPED)()) return;
   const problem = `${what}, and ${name} ${how === undefined ? 'did not end' : `ended with ${how}`}, and said ${JSON.stringify(said())}`;
   if (how === undefined && !says(SERVES)()) throw new Problem('liveness', `${problem} within ${NOTICED / 1000} s`);
   throw new Problem('safety', problem);
