@@ -5,7 +5,7 @@ import { catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { type MutationVerdict, overall, scoreOf } from '../../mutation/index.ts';
 import { BINDING_FILES, bindingFileIn, isInLockstep, type Report } from '../../runner/index-node.ts';
-import { counted, stopwatch } from '../../support/index.ts';
+import { stopwatch } from '../../support/index.ts';
 import { foundIn, lockstepCommand, type Shares, shellLine } from '../../support/index-node.ts';
 import { pageStyle } from '../print/layout.ts';
 import { generatedDocument, generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';

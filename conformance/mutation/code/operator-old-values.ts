@@ -74,7 +74,8 @@ export function oldValueOperator(context: Context): Operator {
 
   const oldFieldsOfUpdate = (literal: ObjectLiteralExpression, base: Expression): readonly Change[] =>
     literal.properties.flatMap((field) => {
-      const [value, name] = [valueIn(field), field.name?.getText() ?? ''];
+      const value = valueIn(field);
+      const name = field.name?.getText() ?? '';
       return value === undefined ? [] : oldField(field, value, `${base.getText()}.${name}`, fieldType(context, typeOf(base), name));
     });
 

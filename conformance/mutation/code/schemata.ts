@@ -92,7 +92,8 @@ function withSwitches(ts: Compiler, file: string, text: string, unsorted: readon
   let next = 0;
   let turn = 0;
   const plain = (from: number, to: number): string => {
-    let [out, at] = ['', from];
+    let out = '';
+    let at = from;
     for (let place = turns[turn]; place !== undefined && place.at <= to; place = turns[turn]) {
       out += `${text.slice(at, place.at)}${SWITCH}.turn()${place.then} `;
       at = place.at;
@@ -101,7 +102,8 @@ function withSwitches(ts: Compiler, file: string, text: string, unsorted: readon
     return `${out}${text.slice(at, to)}`;
   };
   const write = (from: number, to: number): string => {
-    let [out, at] = ['', from];
+    let out = '';
+    let at = from;
     for (let site = sites[next]; site !== undefined && site.start < to; site = sites[next]) {
       next += 1;
       out += plain(at, site.start);

@@ -106,7 +106,8 @@ function relocated(ts: Compiler, file: string, text: string, locate: Resolve, in
     if (ts.isIdentifier(node)) return 'name' in parent && parent.name === node ? undefined : globals.get(node.text);
     return ts.isPropertyAccessExpression(node) && ts.isMetaProperty(node.expression) ? meta.get(node.name.text) : undefined;
   };
-  let [out, at] = ['', 0];
+  let out = '';
+  let at = 0;
   const visit = (parent: Node): void =>
     parent.forEachChild((node) => {
       const value = valueFor(node, parent);

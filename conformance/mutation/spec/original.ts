@@ -169,7 +169,8 @@ export class Original {
 
   /** Returns the first state of a range in which a mutant may take other steps (see `StateGraph.firstChange`). @throws TooCostly */
   firstChange(id: string, from: number, to: number, seconds: number): number | undefined {
-    const [graph, mutant] = [this.stateGraph(), this.mutant(id)];
+    const graph = this.stateGraph();
+    const mutant = this.mutant(id);
     try {
       return graph.isComplete ? graph.firstChange(mutant, from, to, this.watch.allow(seconds)) : from;
     } catch (error) {

@@ -41,7 +41,8 @@ export async function runKit(
     seconds: seconds(),
   });
   const nodes = kit.start(root);
-  let [steps, announced] = [0, 0];
+  let steps = 0;
+  let announced = 0;
   const search: RaftSearch = new RaftSearch(kit, nodes, task, () => {
     for (; task.walks > 0 && announced < search.found.size; announced++)
       watcher.warn(`schedule ${search.runs} violates ${[...search.found.keys()][announced]}`);

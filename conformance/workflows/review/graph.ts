@@ -270,9 +270,9 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
     const paths = new Labels();
     compareBy(pathsIn(before, paths), pathsIn(after, paths));
   }
-  const [first, second] = [before, after].map(({ states, initial }) => distinct(states.slice(0, initial)));
-  const initial = first === undefined || second === undefined || isSame(first, second) ? undefined : { before: first, after: second };
-  return { changes: [...changes.values()], initial };
+  const initialOf = (graph: Graph): readonly number[] => distinct(graph.states.slice(0, graph.initial));
+  const initial = { before: initialOf(before), after: initialOf(after) };
+  return { changes: [...changes.values()], initial: isSame(initial.before, initial.after) ? undefined : initial };
 }
 
 /** Groups the numbers of the expanded states, because several code states may map to one specification state. */

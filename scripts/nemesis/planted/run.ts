@@ -81,7 +81,7 @@ export const planted: readonly Planted[] = [
     file: 'src/replica/replica.ts',
     in: 'ProtocolReplica',
     find: 'runnable.restored(config, stored)',
-    replace: 'runnable.restored(config, { ...stored, meta: { ...Object(stored.meta), votedFor: undefined } })',
+    replace: 'runnable.restored(config, { ...stored, meta: { ...stored.meta, votedFor: undefined } })',
     faults: [kill],
   },
   {
