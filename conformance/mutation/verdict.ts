@@ -39,16 +39,16 @@ export interface MutantReport {
   readonly control: boolean;
   readonly verdict: 'killed' | 'survived' | 'equivalent' | 'incomplete';
   /** The evidence for the verdict. */
-  readonly by?: string | undefined;
+  readonly by: string | undefined;
   /** The number of steps from an initial state to the difference, or the number of levels explored if there is no difference. */
-  readonly depth?: number | undefined;
+  readonly depth: number | undefined;
   /** The models that were checked. The last one decided the verdict. */
   readonly models: readonly string[];
   /** The number of state pairs that were compared in all these models. */
   readonly states: number;
-  readonly violation?: Violation | undefined;
+  readonly violation: Violation | undefined;
   readonly seconds: number;
-  readonly message?: string | undefined;
+  readonly message: string | undefined;
   /** The link or command that opens the explorer at the difference. */
   readonly explorer?: string | undefined;
   /** The results for all generated mutants, if this run checked the schemata that contain them. */
@@ -69,7 +69,8 @@ export function untriedReport(
   message?: string,
 ): MutantReport {
   const { id, title, control = false } = mutant;
-  return { id, title, control, verdict: 'incomplete', models: [], states: 0, seconds: 0, message };
+  const unmeasured = { by: undefined, depth: undefined, violation: undefined, models: [], states: 0, seconds: 0 };
+  return { id, title, control, verdict: 'incomplete', ...unmeasured, message };
 }
 
 /** The hash in the id of a generated mutant. @param seen counts equal changes, so that each gets its own id */

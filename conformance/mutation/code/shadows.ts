@@ -278,7 +278,7 @@ export class SharedWalk<S, A extends Tagged> {
       return result.divergence === undefined ? findingOf(result) : { ...findingOf(result), verdict: 'incomplete' };
     } catch (error) {
       if (!(error instanceof AllCaught)) throw error;
-      return { verdict: 'identical', depth: 0, states: this.pairs };
+      return { verdict: 'identical', by: undefined, depth: 0, states: this.pairs, violation: undefined, message: undefined };
     }
   }
 

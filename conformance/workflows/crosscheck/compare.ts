@@ -34,7 +34,8 @@ export interface Comparison {
 }
 
 /** One source's result, in a form that can be compared. */
-interface Claim extends Pick<Answer, 'verdict' | 'property' | 'generated' | 'distinct' | 'depth' | 'bound'> {
+interface Claim extends Partial<Pick<Answer, 'property' | 'generated' | 'distinct' | 'depth' | 'bound'>> {
+  readonly verdict: Answer['verdict'];
   readonly source: Source;
   readonly bounded?: boolean;
   readonly error?: string | undefined;
