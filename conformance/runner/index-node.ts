@@ -1,4 +1,5 @@
 /** The exports of this folder that need Node. */
+export { member } from '../traces/index.ts';
 export {
   COMMAND,
   type Command,
@@ -42,11 +43,10 @@ export {
   itemsOf,
   manifestLibraries,
   manifestOf,
-  member,
   numberOf,
   recordedFor,
   recordedStates,
-  textOf,
+  stringAt as textOf,
   textsOf,
 } from './project/manifest.ts';
 export { loadSharedModel } from './project/modules.ts';

@@ -1,4 +1,5 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
+export { elementsOf } from '../checker/index.ts';
 export { type Action, type Failure, type Fields, isFields, isList, type Json } from './adapters/contract.ts';
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
@@ -29,14 +30,15 @@ export {
 export { calledDefinitions } from './compare/called.ts';
 export { exportsOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
 export { CodeHash } from './compare/code-hash.ts';
-export { evaluate, StateCollector } from './compare/collector.ts';
+export { evaluate, type SpecState, StateCollector } from './compare/collector.ts';
 export { divergenceOf, pathStep } from './compare/divergence.ts';
 export { type Around, type LockstepOptions, lockstep, lockstepWaiting, type OnPair } from './compare/exhaustive.ts';
 export { requireParts, unreadParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
+export { STUTTER } from './compare/labels.ts';
 export { BindingError, suggestion } from './compare/misfit.ts';
 export { type PairCheck, pairCheck } from './compare/pair.ts';
-export { type Entry, invalidBy, type Keyed, Reached, type Sameness, stepHash } from './compare/reached.ts';
+export { type Entry, invalidBy, type Keyed, pairA, pairB, Reached, type Sameness, stepHash } from './compare/reached.ts';
 export type {
   ClaimedSequence,
   Divergence,
@@ -50,15 +52,10 @@ export { stoppedResult } from './compare/result.ts';
 export { DEFAULT_SEED, type SearchOptions, search, searchWaiting } from './compare/search.ts';
 export {
   CodeSuccessor,
-  callText,
   type Mismatch,
   Pair,
   type PairPath,
-  pairA,
-  pairB,
   Sides,
-  type SpecState,
-  STUTTER,
   UnfitValue,
 } from './compare/sides.ts';
 export {
@@ -71,7 +68,6 @@ export {
   asSets,
   constantReader,
   createTla,
-  elementsOf,
   explicit,
   type Plain,
   type Tla,
@@ -91,13 +87,13 @@ export {
 } from './project/claim.ts';
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
 export { commentsOf, expectationText, isDirective, type Mark } from './project/expectation.ts';
-export { hasOverrides, type Parts, refuseMisspelledOverrides } from './project/overrides.ts';
+export { hasOverrides, type Overrides as Parts, refuseMisspelledOverrides } from './project/overrides.ts';
 export { Properties, propertyTitle, uncheckedProperties } from './project/properties.ts';
 export { boundsText, namedSubject, type Subject, settingsOf, subjectOf } from './project/subject.ts';
 export { constantsIn, falseGuards, type Guard, guardText } from './replay/guards.ts';
 export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
 export { failureText } from './replay/text.ts';
-export { actionText } from './report/action.ts';
+export { actionText, callText } from './report/action.ts';
 export { codePlace, type SourceReader, sourceProblem } from './report/code-place.ts';
 export { definitionsIn } from './report/definitions.ts';
 export { type Difference, differences, messageText, stateDifferences } from './report/diff.ts';

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { attempt } from './collections.ts';
 import { lockstepCommand } from './command-line.ts';
 import { reason } from './files.ts';
 import { changeTime, fromJson, fromPortable, type Inputs, sha256, toPortable } from './inputs.ts';
@@ -21,6 +22,7 @@ const MIN_BYTES = 2 ** 14;
 /** Matches the entries, and the drafts of a process that was killed. Other files are never deleted. */
 const OWN_FILE = /^[\da-f]{64}\.lockstep(\.[\da-f-]{36})?$/;
 
+/** Errors in reading are ignored, because a file may be missing, damaged, read-only, or deleted by another process. */
 export class ResultCache {
   readonly cwd: string;
   private readonly folder: string;
@@ -88,14 +90,5 @@ export class ResultCache {
       bytes += Math.max(stats.size, MIN_BYTES);
       if (bytes > maxBytes) attempt(() => rmSync(file));
     }
-  }
-}
-
-/** Ignores errors, because a file may be missing, damaged, read-only, or deleted by another process. */
-function attempt<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
   }
 }

@@ -1,7 +1,7 @@
 /** Writes the `lockstep` commands that the user is told to run, so that they work in the user's shell. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { once } from './collections.ts';
+import { attempt, once } from './collections.ts';
 import { packageOf } from './package.ts';
 import { shellWords } from './text/escape.ts';
 
@@ -57,12 +57,9 @@ function localProgram(folder: string): string | undefined {
 /** Whether a file is a link to the program, or a script that runs it, as pnpm writes, and npm on Windows. */
 function starts(file: string, program: string): boolean {
   if (real(file) === program) return true;
-  try {
-    const [, target] = /"\$basedir\/([^"]*lockstep\.mjs)"/.exec(readFileSync(file, 'latin1')) ?? [];
-    return target !== undefined && real(join(dirname(file), target)) === program;
-  } catch {
-    return false;
-  }
+  const script = attempt(() => readFileSync(file, 'latin1')) ?? '';
+  const [, target] = /"\$basedir\/([^"]*lockstep\.mjs)"/.exec(script) ?? [];
+  return target !== undefined && real(join(dirname(file), target)) === program;
 }
 
 function real(path: string): string {

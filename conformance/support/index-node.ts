@@ -14,7 +14,7 @@ export {
   writeWhole,
 } from './files.ts';
 export { git } from './git.ts';
-export { BUILT, buildInputs, distDigest, type Inputs, inputsOf } from './inputs.ts';
+export { BUILT, buildInputs, distDigest, type Inputs, inputsOf, sha256 } from './inputs.ts';
 export { folderOfProtocol, packageOf } from './package.ts';
 export type { JobContext } from './pool/messages.ts';
 export { answerOf, type Ending, POLL_MS, type PoolOptions, PoolWorker, runInPool } from './pool/pool.ts';

@@ -1,9 +1,9 @@
 /** General helpers. These exports also run in a browser. */
 
-export { getOrCompute, groupBy, once } from './collections.ts';
+export { attempt, getOrCompute, groupBy, once, pairUp, uniqueBy } from './collections.ts';
 export { anySeed, DEPTH } from './random.ts';
 export { stopwatch } from './stopwatch.ts';
-export { decodeText, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
+export { decodeText, GZIP, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
 export {
   annotationProperty,
   annotationText,

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { once } from './collections.ts';
+import { attempt, once } from './collections.ts';
 
 export interface Package {
   /** The folder of `package.json`. */
@@ -23,14 +23,10 @@ export const packageOf: () => Package = once(readPackage);
 
 function readPackage(): Package {
   for (const path of ['../../package.json', '../../../package.json']) {
-    try {
-      const file = fileURLToPath(new URL(path, import.meta.url));
-      const found: Manifest = JSON.parse(readFileSync(file, 'utf8'));
-      if (found.name === 'lockstep-consensus')
-        return { root: dirname(file), version: String(found.version), bugs: issuesOf(found.repository), parts: partsOf(found.exports) };
-    } catch {
-      // Try the other path.
-    }
+    const file = fileURLToPath(new URL(path, import.meta.url));
+    const found = attempt((): Manifest => JSON.parse(readFileSync(file, 'utf8')));
+    if (found?.name === 'lockstep-consensus')
+      return { root: dirname(file), version: String(found.version), bugs: issuesOf(found.repository), parts: partsOf(found.exports) };
   }
   return { root: '', version: 'unknown', bugs: undefined, parts: new Map() };
 }

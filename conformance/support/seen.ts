@@ -1,6 +1,7 @@
 /** Records the inputs of a shard in a form that is the same on every machine, so that `merge` can compare them. */
 import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { attempt } from './collections.ts';
 import { isRegularFile, pathIn } from './files.ts';
 import { buildDigest, sha256 } from './inputs.ts';
 import { packageOf } from './package.ts';
@@ -24,11 +25,7 @@ export interface Seen extends Pick<Read, 'unknown'> {
 
 /** Returns undefined if there is no such file. Line endings do not count, because git may change them on checkout. */
 function fileDigest(file: string): string | undefined {
-  try {
-    return isRegularFile(file) ? sha256(readFileSync(file, 'latin1').replaceAll('\r\n', '\n')) : undefined;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => (isRegularFile(file) ? sha256(readFileSync(file, 'latin1').replaceAll('\r\n', '\n')) : undefined));
 }
 
 function shippedDigest(): string {

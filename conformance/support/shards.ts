@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, rmSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { MAX_SEED, usageError } from '../checker/index.ts';
-import { groupBy } from './collections.ts';
+import { attempt, groupBy } from './collections.ts';
 import { shellLine } from './command-line.ts';
 import { isFile, makeFolder, writeWhole } from './files.ts';
 import { fromJson, sha256, toJson } from './inputs.ts';
@@ -105,7 +105,8 @@ export function readShares(cwd: string, folder: string): readonly Shares[] {
   const all = namesIn(cwd, folder).map((name) => keptIn(join(folder, name), readData(cwd, join(folder, name), 'The share')));
   const runs = [...groupBy(all, ({ argv, shard }) => JSON.stringify([argv, shard.count])).values()].map(([...shares]) => {
     const [first] = shares.sort((a, b) => a.shard.index - b.shard.index);
-    const [{ count }, command] = [first.shard, shellLine(first.argv)];
+    const { count } = first.shard;
+    const command = shellLine(first.argv);
     const missing = Array.from({ length: count }, (_, i) => i + 1).filter((i) => !shares.some(({ shard }) => shard.index === i));
     if (missing.length > 0) {
       const others = shares.length < all.length ? '; its other shares have another command line or number of shards' : '';
@@ -147,12 +148,8 @@ function namesIn(cwd: string, folder: string): readonly string[] {
 
 function keptIn(file: string, text: string): SavedShare {
   const version = packageOf().version;
-  let kept: Partial<SavedShare> | undefined;
-  try {
-    kept = JSON.parse(text);
-  } catch {
-    throw usageError(`${file} is not a share of a run: it is not JSON`);
-  }
+  const kept = attempt((): Partial<SavedShare> | null => JSON.parse(text));
+  if (kept === undefined) throw usageError(`${file} is not a share of a run: it is not JSON`);
   const { format, argv, shard, seen, found } = kept ?? {};
   if (argv === undefined || shard === undefined || found === undefined) throw usageError(`${file} is not a share of a run`);
   if (kept?.version !== version)

@@ -4,8 +4,10 @@
  * TLC versions after 1.7.4 treat the end of a breadth-first counterexample differently. They print the last state in full, and
  * compare the second-to-last state with the state two steps before it.
  */
-import { refuse } from './itf/json.ts';
-import type { TraceText, WrittenState } from './trace.ts';
+
+import type { Source } from '../checker/index.ts';
+import { refuse } from './itf/scanner.ts';
+import type { WrittenState } from './trace.ts';
 import { type TlaNode, textOfNode } from './value.ts';
 
 export interface PrintedState extends WrittenState<TlaNode> {
@@ -26,7 +28,7 @@ const COMPARES_WITH_PREDECESSOR = /TLC2 Version 2\.\d+ of \d|as lockstep has it|
  * truncated or repeats an unchanged value.
  * @throws TlaError `usage` if a value depends on which earlier state TLC compared with
  */
-export function completed(source: TraceText, printed: readonly PrintedState[]): readonly WrittenState<TlaNode>[] {
+export function completed(source: Source, printed: readonly PrintedState[]): readonly WrittenState<TlaNode>[] {
   const states: WrittenState<TlaNode>[] = [];
   const size = printed[0]?.values.size ?? 0;
   for (const [i, state] of printed.entries()) {

@@ -1,14 +1,16 @@
 /** Detects the format of a trace from its content, and opens it with the matching reader. */
 
-import { type Model, orUndefined } from '../checker/index.ts';
+import { type Model, orUndefined, type Source } from '../checker/index.ts';
+import { GZIP } from '../support/index.ts';
 import { APALACHE_JSON, APALACHE_MODULE, openApalacheJson, openApalacheModules } from './apalache.ts';
-import { JsonParser, jsonError } from './itf/json.ts';
+import { JsonParser } from './itf/json.ts';
+import { jsonError } from './itf/scanner.ts';
 import { isAuxiliary, KnownTexts, openItfTrace } from './itf/trace.ts';
 import { plainLog } from './log.ts';
 import { openJsonDump, openJsonLines, openJsonSequence } from './tlc-json.ts';
 import { COUNTEREXAMPLE, openCounterexamples, openSequences, openSimulations, SEQUENCE, SIMULATION } from './tlc-modules.ts';
 import { isOutput, openOutput, showsNoBehaviour } from './tlc-output.ts';
-import type { OpenTrace, RecordedTrace, TraceText } from './trace.ts';
+import type { OpenTrace, RecordedTrace } from './trace.ts';
 
 export type { OpenTrace, RecordedTrace } from './trace.ts';
 
@@ -47,7 +49,7 @@ export function whyNoTrace(text: string): NoTrace | undefined {
   return typeof format === 'function' ? undefined : format;
 }
 
-type Reader = (source: TraceText) => OpenTrace | readonly OpenTrace[];
+type Reader = (source: Source) => OpenTrace | readonly OpenTrace[];
 
 const USE_DUMP = 'use -dumpTrace json or tla';
 const USE_BEHAVIOURS = `${USE_DUMP} for a counterexample, or -simulate file=PREFIX,num=N for random behaviours`;
@@ -84,8 +86,6 @@ const FORMATS: readonly (readonly [RegExp, Reader | NoTrace])[] = [
   ],
 ];
 
-/** A gzip file begins with 1F 8B, and `decodeText` turns invalid bytes into surrogates. */
-const GZIP = '\u001f\udc8b';
 const BINARY = `this is a gzip file, like the binary format of -dumpTrace tlc and of _TTrace .bin files; ${USE_DUMP}, or unpack a compressed log`;
 
 function formatOf(text: string): Reader | NoTrace {
@@ -107,7 +107,7 @@ function textFormat(text: string): Reader | NoTrace {
 function jsonReader(text: string): Reader | undefined {
   if (/^\s*\[\s*\{\s*"/.test(text)) return openJsonSequence;
   if (!/^\s*\{/.test(text)) return undefined;
-  const parser = new JsonParser(text, '');
+  const parser = new JsonParser({ path: '', text });
   const keys = new Set<string>();
   // Syntax errors are ignored here, because the format's reader reports them.
   const isFollowed = orUndefined(() => {
@@ -116,7 +116,7 @@ function jsonReader(text: string): Reader | undefined {
       keys.add(key);
       parser.skip();
     });
-    return parser.isFollowedByObject();
+    return parser.peek() === '{';
   });
   if (keys.has('counterexample')) return openJsonDump;
   if (keys.has('modules') && APALACHE_JSON.test(text)) return openApalacheJson;
@@ -126,7 +126,7 @@ function jsonReader(text: string): Reader | undefined {
   return keys.has('state') && keys.has('action') ? openJsonDump : undefined;
 }
 
-function openItf({ text, path }: TraceText): OpenTrace {
+function openItf({ text, path }: Source): OpenTrace {
   const { vars, lines, decode, plain } = openItfTrace(text, path);
   return {
     vars,

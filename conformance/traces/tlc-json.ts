@@ -9,19 +9,19 @@ import {
   functionOf,
   type Heap,
   type Id,
-  K_BOOL,
   K_FN,
-  K_INT,
-  K_MODEL,
   K_REC,
   K_SEQ,
   K_SET,
   K_STR,
+  type Source,
   sequenceOf,
   setOf,
 } from '../checker/index.ts';
-import { canonicalJson, type JsonNode, parseJson, parseJsonLines, refuse } from './itf/json.ts';
-import { recordOf } from './itf/values.ts';
+import { attempt, getOrCompute, pairUp } from '../support/index.ts';
+import { canonicalJson, type JsonNode, member, parseJson, parseJsonLines } from './itf/json.ts';
+import { refuse } from './itf/scanner.ts';
+import { digitsOf, functionEntries, int32Of, recordOf, scalarOf, sequenceItems } from './itf/values.ts';
 import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';
 import {
   type Decoding,
@@ -29,7 +29,6 @@ import {
   type OpenTrace,
   openStates,
   type TraceModel,
-  type TraceText,
   type WrittenAction,
   type WrittenState,
 } from './trace.ts';
@@ -53,14 +52,13 @@ const JSON_PARTS: NodeParts<JsonNode> = {
 };
 
 /** Opens a counterexample from `-dumpTrace json`. @throws TlaError `usage` */
-export function openJsonDump(source: TraceText): OpenTrace {
+export function openJsonDump(source: Source): OpenTrace {
   const root = parseJson(source.text, source.path);
-  const found = root.kind === 'object' ? root.entries.get('counterexample') : undefined;
-  return openCounterexample(source, JSON_PARTS, found ?? root);
+  return openCounterexample(source, JSON_PARTS, member(root, 'counterexample') ?? root);
 }
 
 /** Opens an array of states, as `JsonSerialize(file, Trace)` writes it. @throws TlaError `usage` */
-export function openJsonSequence(source: TraceText): OpenTrace {
+export function openJsonSequence(source: Source): OpenTrace {
   return openSequence(source, JSON_PARTS, parseJson(source.text, source.path));
 }
 
@@ -68,7 +66,7 @@ export function openJsonSequence(source: TraceText): OpenTrace {
  * Opens newline-delimited JSON with one state per line. The field `_action` may contain the action's name or TLC's record for it.
  * @throws TlaError `usage`
  */
-export function openJsonLines(source: TraceText): OpenTrace {
+export function openJsonLines(source: Source): OpenTrace {
   const states = parseJsonLines(source.text, source.path).map((node, index): WrittenState<JsonNode> => {
     if (node.kind !== 'object') refuse(source, node, 'a line must be an object with the variables of a state');
     const values = new Map([...node.entries].filter(([name]) => name !== ACTION));
@@ -78,7 +76,7 @@ export function openJsonLines(source: TraceText): OpenTrace {
   return openStates(source, states, undefined, lossy);
 }
 
-function actionOf(source: TraceText, node: JsonNode | undefined): WrittenAction<JsonNode> | undefined {
+function actionOf(source: Source, node: JsonNode | undefined): WrittenAction<JsonNode> | undefined {
   if (node === undefined || node.kind === 'null') return undefined;
   const name = node.kind === 'object' ? node.entries.get('name') : node;
   if (name?.kind !== 'string') refuse(source, node, `"${ACTION}" must be the name of an action`);
@@ -87,49 +85,38 @@ function actionOf(source: TraceText, node: JsonNode | undefined): WrittenAction<
 
 /** The notation of one JSON trace. It assigns an id to each distinct JSON value, and matches TLA+ values against those. */
 class LossyJson implements Notation {
-  private readonly source: TraceText;
+  private readonly source: Source;
   private readonly model: TraceModel;
   private readonly nodes: JsonNode[] = [];
   private readonly numbers: Map<string, number> = new Map();
   /** For each id, the cached results of `matches`. */
   private readonly answers: Map<Id, boolean>[] = [];
 
-  constructor(source: TraceText, model: TraceModel) {
+  constructor(source: Source, model: TraceModel) {
     this.source = source;
     this.model = model;
   }
 
   /** Returns the id of a JSON value. @throws TlaError `usage` for JSON that TLC would never write */
   idOf(node: JsonNode): number {
-    const text = canonicalJson(node);
-    const known = this.numbers.get(text);
-    if (known !== undefined) return known;
-    this.validate(node);
-    this.numbers.set(text, this.nodes.length);
-    this.answers.push(new Map());
-    return this.nodes.push(node) - 1;
+    return getOrCompute(this.numbers, canonicalJson(node), () => {
+      this.validate(node);
+      this.answers.push(new Map());
+      return this.nodes.push(node) - 1;
+    });
   }
 
   matches(told: number, value: Id): boolean {
     const [node, answers] = [this.nodes[told], this.answers[told]];
     if (node === undefined || answers === undefined) return false;
-    let answer = answers.get(value);
-    if (answer === undefined) {
-      answer = this.fits(node, value);
-      answers.set(value, answer);
-    }
-    return answer;
+    return getOrCompute(answers, value, () => this.fits(node, value));
   }
 
   valueLike(told: number, like: Id): Id {
     const node = this.nodes[told];
     if (node === undefined) return like;
-    try {
-      return this.read(node, like);
-    } catch {
-      // The guess failed, for example on a set of incomparable elements. The raw JSON is still useful in a report.
-      return this.model.heap.str(canonicalJson(node));
-    }
+    // The guess may fail, for example on a set of incomparable elements. The raw JSON is still useful in a report.
+    return attempt(() => this.read(node, like)) ?? this.model.heap.str(canonicalJson(node));
   }
 
   toText(told: number): string {
@@ -139,30 +126,24 @@ class LossyJson implements Notation {
 
   private validate(node: JsonNode): void {
     if (node.kind === 'null') refuse(this.source, node, 'null is not a TLA+ value');
-    if (node.kind === 'number' && !/^-?\d+$/.test(node.text)) refuse(this.source, node, `${node.text} is not an integer`);
-    if (node.kind === 'number' && (Number(node.text) | 0) !== Number(node.text))
-      refuse(this.source, node, `the integer ${node.text} does not fit into 32 bits, TLC's range`);
+    if (node.kind === 'number') int32Of(this.source, node, digitsOf(this.source, node));
     if (node.kind === 'array') for (const item of node.items) this.validate(item);
     if (node.kind === 'object') for (const value of node.entries.values()) this.validate(value);
   }
 
   private fits(node: JsonNode, value: Id): boolean {
     const { heap } = this.model;
+    const scalar = scalarOf(heap, value);
+    if (typeof scalar === 'number') return node.kind === 'number' && Number(node.text) === scalar;
+    if (scalar !== undefined) return 'value' in node && node.value === scalar;
     switch (heap.kind(value)) {
-      case K_BOOL:
-        return node.kind === 'boolean' && node.value === heap.boolVal(value);
-      case K_INT:
-        return node.kind === 'number' && Number(node.text) === heap.intVal(value);
-      case K_STR:
-        return node.kind === 'string' && node.value === heap.strVal(value);
-      case K_MODEL:
-        return node.kind === 'string' && node.value === heap.modelName(value);
       case K_SEQ:
         return (
           node.kind === 'array' && node.items.length === heap.len(value) && node.items.every((x, i) => this.fits(x, heap.fnValue(value, i)))
         );
       case K_SET:
-        return node.kind === 'array' && this.fitsSet(node.items, value);
+        // Greedy matching is enough, because the elements of a set are comparable and so no item can match two of them.
+        return node.kind === 'array' && pairUp(elementsOf(heap, value), node.items, (x, item) => this.fits(item, x));
       case K_REC:
       case K_FN:
         return node.kind === 'object' && this.fitsFunction(node.entries, value);
@@ -171,29 +152,12 @@ class LossyJson implements Notation {
     }
   }
 
-  /**
-   * Matches a set's elements with an array's items, in any order. Greedy matching is enough, because the elements of a set are
-   * comparable and so no item can match two of them.
-   */
-  private fitsSet(items: readonly JsonNode[], set: Id): boolean {
-    const { heap } = this.model;
-    if (items.length !== heap.size(set)) return false;
-    const left = new Set(items);
-    for (let i = 0; i < heap.size(set); i++) {
-      const item = [...left].find((x) => this.fits(x, heap.elem(set, i)));
-      if (item === undefined) return false;
-      left.delete(item);
-    }
-    return true;
-  }
-
   private fitsFunction(entries: ReadonlyMap<string, JsonNode>, f: Id): boolean {
     const { heap } = this.model;
-    const domain = heap.domain(f);
-    if (entries.size !== heap.size(domain)) return false;
-    return heap.shapeFields(domain).every((key, i) => {
+    if (entries.size !== heap.fnSize(f)) return false;
+    return functionEntries(heap, f).every(([key, value]) => {
       const node = entries.get(keyText(heap, key)) ?? this.entryOf(entries, key);
-      return node !== undefined && this.fits(node, heap.fnValue(f, i));
+      return node !== undefined && this.fits(node, value);
     });
   }
 
@@ -205,15 +169,13 @@ class LossyJson implements Notation {
 
   /** Parses a key as a TLA+ value. Returns undefined if that fails. */
   private keyValue(text: string): Id | undefined {
-    const source: TraceText = { path: this.source.path, text };
+    const source: Source = { path: this.source.path, text };
     const { heap, modelValues } = this.model;
-    try {
+    return attempt(() => {
       const reader = new ValueReader(source);
       const node = reader.value();
       return reader.space() ? undefined : decodeTla({ heap, modelValues, source }, node);
-    } catch {
-      return undefined;
-    }
+    });
   }
 
   /** Guesses which value the JSON means, using the similar value `like` to resolve ambiguities. */
@@ -241,31 +203,20 @@ class LossyJson implements Notation {
   private readArray(items: readonly JsonNode[], like: Id | undefined): Id {
     const { heap } = this.model;
     if (like !== undefined && heap.isSet(like) && heap.isEnumerable(like)) {
-      const set = heap.norm(like);
-      const elements = elementsOf(heap, set);
-      const same = (item: JsonNode): Id | undefined => elements.find((x) => this.fits(item, x)) ?? elements[0];
-      return setOf(
-        heap,
-        items.map((item) => this.read(item, same(item))),
-      );
+      const elements = elementsOf(heap, heap.norm(like));
+      const values = items.map((item) => this.read(item, elements.find((x) => this.fits(item, x)) ?? elements[0]));
+      return setOf(heap, values);
     }
-    const isSequence = like !== undefined && heap.kind(like) === K_SEQ;
-    const at = (i: number): Id | undefined =>
-      isSequence && heap.len(like) > 0 ? heap.fnValue(like, Math.min(i, heap.len(like) - 1)) : undefined;
-    return sequenceOf(
-      heap,
-      items.map((item, i) => this.read(item, at(i))),
-    );
+    const similar = like !== undefined && heap.isSeq(like) ? sequenceItems(heap, like) : [];
+    const values = items.map((item, i) => this.read(item, similar[i] ?? similar.at(-1)));
+    return sequenceOf(heap, values);
   }
 
   private readObject(entries: ReadonlyMap<string, JsonNode>, like: Id | undefined): Id {
     const { heap } = this.model;
     const kind = like === undefined ? undefined : heap.kind(like);
-    const values = new Map<string, Id>();
-    if (like !== undefined && (kind === K_REC || kind === K_FN))
-      heap.shapeFields(heap.domain(like)).forEach((key, i) => {
-        values.set(keyText(heap, key), heap.fnValue(like, i));
-      });
+    const similar = like !== undefined && (kind === K_REC || kind === K_FN) ? functionEntries(heap, like) : [];
+    const values = new Map(similar.map(([key, value]) => [keyText(heap, key), value]));
     const read = ([key, node]: readonly [string, JsonNode]): readonly [string, Id] => [key, this.read(node, values.get(key))];
     const fields = [...entries].map(read);
     if (kind !== K_FN) return recordOf(heap, new Map(fields));

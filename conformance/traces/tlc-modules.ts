@@ -1,7 +1,9 @@
 /** Reads the traces that TLC writes as TLA+ modules. A file may contain several modules, because users concatenate files. */
-import { jsonError } from './itf/json.ts';
+
+import type { Source } from '../checker/index.ts';
+import { jsonError } from './itf/scanner.ts';
 import { openCounterexample, openSequence, printedAction, printedState, TLA_PARTS, tlaText } from './tlc-text.ts';
-import { type OpenTrace, openStates, splitAtFirstStates, type TraceText, type WrittenState } from './trace.ts';
+import { type OpenTrace, openStates, splitAtFirstStates, type WrittenState } from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';
 
 /** Matches a state in a file of `-simulate file=PREFIX`. Each state is a definition, below a comment that names the action. */
@@ -14,7 +16,7 @@ export const COUNTEREXAMPLE: RegExp = /^CounterExample ==(?=\s*(?:\[\s*(?:action
 export const SEQUENCE: RegExp = /^LOCAL INSTANCE TLC\s+Trace ==|^-{4,} MODULE \w+_TETrace -{4,}\s+EXTENDS .*\s+trace ==/gm;
 
 /** @throws TlaError `usage` */
-export function openSimulations(source: TraceText): readonly OpenTrace[] {
+export function openSimulations(source: Source): readonly OpenTrace[] {
   const states = [...source.text.matchAll(SIMULATION)].map((found): WrittenState<TlaNode> => {
     const [header, how, number] = found;
     const index = Number(number) - 1;
@@ -29,7 +31,7 @@ export function openSimulations(source: TraceText): readonly OpenTrace[] {
 }
 
 /** @throws TlaError `usage` */
-export function openCounterexamples(source: TraceText): readonly OpenTrace[] {
+export function openCounterexamples(source: Source): readonly OpenTrace[] {
   return [...source.text.matchAll(COUNTEREXAMPLE)].map((found) => {
     const reader = new ValueReader(source, found.index + found[0].length);
     const root = reader.value();
@@ -39,7 +41,7 @@ export function openCounterexamples(source: TraceText): readonly OpenTrace[] {
 }
 
 /** @throws TlaError `usage` */
-export function openSequences(source: TraceText): readonly OpenTrace[] {
+export function openSequences(source: Source): readonly OpenTrace[] {
   const all = [...source.text.matchAll(SEQUENCE)];
   return all.map((found, i) => {
     const reader = new ValueReader(source, found.index + found[0].length);

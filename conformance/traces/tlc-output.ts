@@ -1,10 +1,11 @@
 /** Reads the counterexamples in TLC's console output, with or without `-tool`. Apalache's `MC.out` files imitate the output of `-tool`. */
 
+import type { Source } from '../checker/index.ts';
 import { openApalacheStates } from './apalache.ts';
 import { completed, type PrintedState } from './difftrace.ts';
-import { jsonError } from './itf/json.ts';
+import { jsonError } from './itf/scanner.ts';
 import { printedAction, printedState, tlaText } from './tlc-text.ts';
-import { type OpenTrace, openStates, type TraceText, type WrittenAction, type WrittenLoop } from './trace.ts';
+import { type OpenTrace, openStates, type WrittenAction, type WrittenLoop } from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';
 
 /** With `-tool`, a state's heading omits the word "State" and follows a STARTMSG line. */
@@ -46,7 +47,7 @@ interface Behaviour {
  * Opens the behaviours in TLC's output. There may be several, from `-continue` or from several runs. @throws TlaError `usage` if
  * there is none
  */
-export function openOutput(source: TraceText): readonly OpenTrace[] {
+export function openOutput(source: Source): readonly OpenTrace[] {
   const { path, text } = source;
   const cut = unfinishedRun(text);
   if (cut !== undefined) throw jsonError(path, text, cut, "TLC's output ends before TLC did; it may be truncated");
@@ -56,7 +57,7 @@ export function openOutput(source: TraceText): readonly OpenTrace[] {
   return behaviours.map(({ states, loop }) => openStates(source, completed(source, states), loop, tlaText));
 }
 
-function behavioursOf(source: TraceText): readonly Behaviour[] {
+function behavioursOf(source: Source): readonly Behaviour[] {
   const behaviours: Behaviour[] = [];
   for (const found of source.text.matchAll(HEADING)) {
     const { tool, number, how = '', back, backHow } = found.groups ?? {};
@@ -82,7 +83,7 @@ function behavioursOf(source: TraceText): readonly Behaviour[] {
   return behaviours;
 }
 
-function stateAt(source: TraceText, reader: ValueReader): Pick<PrintedState, 'values' | 'hasEnd'> {
+function stateAt(source: Source, reader: ValueReader): Pick<PrintedState, 'values' | 'hasEnd'> {
   const values = printedState(reader);
   const hasMore = reader.space();
   const lineEnds = lineEndsBefore(source.text, reader.at);

@@ -1,14 +1,8 @@
 /** Parsers that TLC's formats share: for states and actions as TLA+ text, and for the record or sequence that contains a whole trace. */
-import { refuse } from './itf/json.ts';
-import {
-  type Decoding,
-  type OpenTrace,
-  openStates,
-  type TraceText,
-  type WrittenAction,
-  type WrittenLoop,
-  type WrittenState,
-} from './trace.ts';
+
+import type { Source } from '../checker/index.ts';
+import { refuse } from './itf/scanner.ts';
+import { type Decoding, type OpenTrace, openStates, type WrittenAction, type WrittenLoop, type WrittenState } from './trace.ts';
 import { decodeTla, NAME, type TlaNode, textOfNode, type ValueReader } from './value.ts';
 
 /** Decodes values that are written as TLA+ text. */
@@ -70,7 +64,7 @@ export const TLA_PARTS: NodeParts<TlaNode> = {
 };
 
 /** Opens a trace that is a sequence of records, one per state. @throws TlaError `usage` for any other value */
-export function openSequence<N extends Placed>(source: TraceText, parts: NodeParts<N>, root: N, loop?: WrittenLoop<N>): OpenTrace {
+export function openSequence<N extends Placed>(source: Source, parts: NodeParts<N>, root: N, loop?: WrittenLoop<N>): OpenTrace {
   const states = (parts.items(root) ?? refuse(source, root, 'the trace must be a sequence of states')).map(
     (node, index): WrittenState<N> => {
       const values = parts.fields(node) ?? refuse(source, node, `state ${index + 1} must be a record of its variables`);
@@ -86,75 +80,60 @@ export function openSequence<N extends Placed>(source: TraceText, parts: NodePar
  * stuttering, and the action that TLC names for it is ignored.
  * @throws TlaError `usage` if the value has another form
  */
-export function openCounterexample<N extends Placed>(source: TraceText, parts: NodeParts<N>, root: N): OpenTrace {
-  return new CounterexampleReader(source, parts).open(root);
-}
+export function openCounterexample<N extends Placed>(source: Source, parts: NodeParts<N>, root: N): OpenTrace {
+  const found = items(field(root, 'state'), 'the states').map((node) => numbered(node));
+  const listed = found.sort((a, b) => a.index - b.index);
+  const actions = new Map<number, WrittenAction<N>>();
+  let loop: WrittenLoop<N> | undefined;
+  for (const edge of items(field(root, 'action'), 'the steps')) {
+    const [from, how, to] = items(edge, 'a step');
+    if (from === undefined || how === undefined || to === undefined)
+      return refuse(source, edge, 'a step has a state, an action and a state');
+    const [a, b] = [checkedIndex(from, listed), checkedIndex(to, listed)];
+    if (b === a + 1) actions.set(b, action(how));
+    else if (b <= a && a === listed.length - 1) loop = { at: edge.at, to: b, action: a === b ? undefined : action(how) };
+    else refuse(source, edge, `a step from state ${a + 1} to state ${b + 1}`);
+  }
+  const states = listed.map(({ node, index, values }): WrittenState<N> => ({ at: node.at, index, action: actions.get(index), values }));
+  return openStates(source, states, loop, parts.decoding);
 
-class CounterexampleReader<N extends Placed> {
-  private readonly source: TraceText;
-  private readonly parts: NodeParts<N>;
-
-  constructor(source: TraceText, parts: NodeParts<N>) {
-    this.source = source;
-    this.parts = parts;
+  function items(node: N, what: string): readonly N[] {
+    return parts.items(node) ?? refuse(source, node, `${what} must be a list`);
   }
 
-  open(root: N): OpenTrace {
-    const { parts, source } = this;
-    const found = this.items(this.field(root, 'state'), 'the states').map((node) => this.numbered(node));
-    const numbered = found.sort((a, b) => a.index - b.index);
-    const actions = new Map<number, WrittenAction<N>>();
-    let loop: WrittenLoop<N> | undefined;
-    for (const edge of this.items(this.field(root, 'action'), 'the steps')) {
-      const [from, how, to] = this.items(edge, 'a step');
-      if (from === undefined || how === undefined || to === undefined)
-        return refuse(this.source, edge, 'a step has a state, an action and a state');
-      const [a, b] = [this.checkedIndex(from, numbered), this.checkedIndex(to, numbered)];
-      if (b === a + 1) actions.set(b, this.action(how));
-      else if (b <= a && a === numbered.length - 1) loop = { at: edge.at, to: b, action: a === b ? undefined : this.action(how) };
-      else refuse(this.source, edge, `a step from state ${a + 1} to state ${b + 1}`);
-    }
-    const states = numbered.map(({ node, index, values }): WrittenState<N> => ({ at: node.at, index, action: actions.get(index), values }));
-    return openStates(source, states, loop, parts.decoding);
-  }
-
-  private items(node: N, what: string): readonly N[] {
-    return this.parts.items(node) ?? refuse(this.source, node, `${what} must be a list`);
-  }
-
-  private field(node: N, name: string): N {
-    return this.parts.fields(node)?.get(name) ?? refuse(this.source, node, `a counterexample of TLC is a record with the field ${name}`);
+  function field(node: N, name: string): N {
+    return parts.fields(node)?.get(name) ?? refuse(source, node, `a counterexample of TLC is a record with the field ${name}`);
   }
 
   /** Reads a numbered state, such as `<<1, [x |-> 0]>>`. */
-  private numbered(node: N): { readonly node: N; readonly index: number; readonly values: ReadonlyMap<string, N> } {
-    const [number, state] = this.items(node, 'a state with its number');
-    const index = number === undefined ? undefined : this.parts.integer(number);
-    const values = state === undefined ? undefined : this.parts.fields(state);
-    if (index === undefined || values === undefined) return refuse(this.source, node, 'a state has a number and variables');
+  function numbered(node: N): { readonly node: N; readonly index: number; readonly values: ReadonlyMap<string, N> } {
+    const [number, state] = items(node, 'a state with its number');
+    const index = number === undefined ? undefined : parts.integer(number);
+    const values = state === undefined ? undefined : parts.fields(state);
+    if (index === undefined || values === undefined) return refuse(source, node, 'a state has a number and variables');
     return { node, index: index - 1, values };
   }
 
   /** Returns the index of a state that a step refers to, after checking that it equals the state in the list. */
-  private checkedIndex(node: N, states: readonly { readonly node: N; readonly index: number }[]): number {
-    const { index } = this.numbered(node);
+  function checkedIndex(node: N, states: readonly { readonly node: N; readonly index: number }[]): number {
+    const { index } = numbered(node);
     const before = states[index];
-    if (before === undefined || this.parts.text(before.node) !== this.parts.text(node))
-      refuse(this.source, node, `this state ${index + 1} is not the one in the list of states`);
+    if (before === undefined || parts.text(before.node) !== parts.text(node))
+      refuse(source, node, `this state ${index + 1} is not the one in the list of states`);
     return index;
   }
 
   /** Reads an action, such as `[name |-> "Phase1a", context |-> [p |-> p1], parameters |-> <<"p">>]`. */
-  private action(node: N): WrittenAction<N> {
-    const fields = this.parts.fields(node);
+  function action(node: N): WrittenAction<N> {
+    const fields = parts.fields(node);
     const name = fields?.get('name');
-    const text = name === undefined ? undefined : this.parts.string(name);
-    if (fields === undefined || text === undefined) return refuse(this.source, node, 'an action has a name');
+    const text = name === undefined ? undefined : parts.string(name);
+    if (fields === undefined || text === undefined) return refuse(source, node, 'an action has a name');
     const [names, context] = [fields.get('parameters'), fields.get('context')];
-    const values = context === undefined ? undefined : this.parts.fields(context);
+    const values = context === undefined ? undefined : parts.fields(context);
     if (names === undefined || values === undefined) return { name: text, parameters: [] };
-    const parameters = this.items(names, 'the parameters').map(
-      (parameter) => values.get(this.parts.string(parameter) ?? '') ?? refuse(this.source, parameter, 'a parameter without a value'),
+    const parameters = items(names, 'the parameters').map(
+      (parameter) => values.get(parts.string(parameter) ?? '') ?? refuse(source, parameter, 'a parameter without a value'),
     );
     return { name: text, parameters };
   }

@@ -1,8 +1,9 @@
 /** The types that all trace readers share, and the checks that turn a list of parsed states into a trace. */
 
-import type { Heap, Id } from '../checker/index.ts';
-import { jsonError, lineAt, refuse } from './itf/json.ts';
+import type { Heap, Id, Source } from '../checker/index.ts';
+import { getOrCompute } from '../support/index.ts';
 import type { PlainTrace } from './itf/plain.ts';
+import { lineAt, refuse } from './itf/scanner.ts';
 import type { ItfState, ItfTrace, KnownTexts } from './itf/trace.ts';
 
 /** The parts of a model that are needed to decode a trace's values. */
@@ -51,12 +52,6 @@ export interface OpenTrace {
   decode(model: TraceModel): RecordedTrace;
 }
 
-/** The file name and text of a trace. */
-export interface TraceText {
-  readonly path: string;
-  readonly text: string;
-}
-
 /** The action that led to a state, with its parameters in order. */
 export interface WrittenAction<N> {
   readonly name: string;
@@ -80,24 +75,21 @@ export interface WrittenLoop<N> {
 }
 
 /** Creates the decoder of a format's values for one model. */
-export type Decoding<N> = (
-  source: TraceText,
-  model: TraceModel,
-) => { readonly value: (node: N) => Id; readonly notation?: RecordedTrace['notation'] };
+export type Decoding<N> = (source: Source, model: TraceModel) => { readonly value: (node: N) => Id; readonly notation?: Notation };
 
 /**
  * Builds a trace from parsed states. A lasso gets one more state, which repeats the first state of the loop.
  * @throws TlaError `usage` if a state is missing, or its variables differ from the first state's
  */
 export function openStates<N>(
-  source: TraceText,
+  source: Source,
   written: readonly WrittenState<N>[],
   loop: WrittenLoop<N> | undefined,
   decoding: Decoding<N>,
   extras: readonly string[] = [],
 ): OpenTrace {
   const [first] = written;
-  if (first === undefined) throw jsonError(source.path, source.text, 0, 'the trace has no state');
+  if (first === undefined) refuse(source, { at: 0 }, 'the trace has no state');
   const vars = [...first.values.keys()];
   written.forEach((state, i) => {
     if (state.index !== i) refuse(source, state, `this is state ${state.index + 1}, where state ${i + 1} is expected`);
@@ -110,11 +102,7 @@ export function openStates<N>(
     const kept = vars.filter((name) => model.variables.has(name) || !extras.includes(name));
     // With `-difftrace`, states share the nodes of unchanged variables.
     const known = new Map<N, Id>();
-    const once = (node: N): Id => {
-      const id = known.get(node) ?? value(node);
-      known.set(node, id);
-      return id;
-    };
+    const once = (node: N): Id => getOrCompute(known, node, () => value(node));
     const decoded = states.map(
       ({ index, action, values }): ItfState => ({
         index,
@@ -133,7 +121,7 @@ export function splitAtFirstStates<N>(states: readonly WrittenState<N>[]): reado
   return starts.map((start, i) => states.slice(start, starts[i + 1]));
 }
 
-function checkVariables<N>(source: TraceText, state: WrittenState<N>, vars: readonly string[]): void {
+function checkVariables<N>(source: Source, state: WrittenState<N>, vars: readonly string[]): void {
   const here = [...state.values.keys()];
   const missing = vars.find((name) => !state.values.has(name));
   if (missing !== undefined) refuse(source, state, `state ${state.index + 1} lacks ${missing}; the file may be truncated`);
@@ -141,7 +129,7 @@ function checkVariables<N>(source: TraceText, state: WrittenState<N>, vars: read
   if (unknown !== undefined) refuse(source, state, `state ${state.index + 1} has the variable ${unknown}, which the first one lacks`);
 }
 
-function loopState<N>(source: TraceText, states: readonly WrittenState<N>[], loop: WrittenLoop<N>): WrittenState<N> {
+function loopState<N>(source: Source, states: readonly WrittenState<N>[], loop: WrittenLoop<N>): WrittenState<N> {
   const target = states[loop.to];
   if (target === undefined) refuse(source, loop, `the trace goes back to state ${loop.to + 1}, which it does not have`);
   return { at: loop.at, index: states.length, action: loop.action, values: target.values };

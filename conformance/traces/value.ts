@@ -3,11 +3,10 @@
  * The module parser is not used, because traces contain many values and it would nest the `@@` of a large function thousands deep.
  */
 
-import { functionOf, type Heap, type Id, sequenceOf, setOf, TlaError } from '../checker/index.ts';
+import { functionOf, type Heap, type Id, type Source, sequenceOf, setOf, TlaError } from '../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../support/index.ts';
-import { jsonError, refuse } from './itf/json.ts';
-import { decodeName, recordOf } from './itf/values.ts';
-import type { TraceText } from './trace.ts';
+import { refuse, Scanner } from './itf/scanner.ts';
+import { decodeName, int32Of, recordOf } from './itf/values.ts';
 
 /** A parsed value. `at` is the offset of its first character in the text. */
 export type TlaNode = { readonly at: number } & (
@@ -62,85 +61,23 @@ export function apalacheCall(at: number, name: string, [first, second]: readonly
   return pairs.length === first.items.length ? { k: 'function', at, pairs } : undefined;
 }
 
-/** Deeper nesting is rejected, because it could overflow the stack. */
-const MAX_DEPTH = 500;
 /** A TLA+ identifier. It may begin with a digit. */
 export const NAME: RegExp = /[\p{L}\p{Nd}_]*\p{L}[\p{L}\p{Nd}_]*/uy;
 const INTEGER = /-?\d+(?![\p{L}\p{Nd}_])/uy;
 const ESCAPES: Readonly<Record<string, string>> = { '"': '"', '\\': '\\', t: '\t', n: '\n', f: '\f', r: '\r' };
 
 /** Reads values from a text, one after another. Every error is a TlaError of class 'usage' with path, line and column. */
-export class ValueReader {
-  /** The current offset in the text. */
-  at: number;
-  private readonly source: TraceText;
-  private depth = 0;
-
-  constructor(source: TraceText, at: number = 0) {
-    this.source = source;
-    this.at = at;
-  }
-
-  fail(message: string, at: number = this.at): never {
-    throw jsonError(this.source.path, this.source.text, at, message);
-  }
-
-  /** Skips white space, and returns true if any text remains. */
-  space(): boolean {
-    const { text } = this.source;
-    while (this.at < text.length && text.charCodeAt(this.at) <= 32) this.at++;
-    return this.at < text.length;
-  }
-
-  /** Skips white space, and consumes `word` if it comes next. */
-  take(word: string): boolean {
-    this.space();
-    if (!this.source.text.startsWith(word, this.at)) return false;
-    this.at += word.length;
-    return true;
-  }
-
-  need(word: string): void {
-    if (!this.take(word)) this.expected(JSON.stringify(word));
-  }
-
-  /** Skips white space, and consumes and returns a match of the pattern, which must have the flag `y`. */
-  match(pattern: RegExp): string | undefined {
-    this.space();
-    pattern.lastIndex = this.at;
-    const found = pattern.exec(this.source.text)?.[0];
-    this.at += found?.length ?? 0;
-    return found;
-  }
-
-  expected(what: string): never {
-    const { text } = this.source;
-    if (!this.space()) this.fail(`the text ends where ${what} is expected; it may be truncated`);
-    return this.fail(`unexpected ${JSON.stringify(text[this.at])} where ${what} is expected`);
-  }
-
-  /** Checks that only white space remains. */
-  end(): void {
-    if (this.space()) this.expected('the end');
-  }
-
+export class ValueReader extends Scanner {
   value(): TlaNode {
-    if (++this.depth > MAX_DEPTH) this.fail(`nested deeper than ${MAX_DEPTH} levels`);
-    const from = this.single();
-    const node: TlaNode = from.k === 'int' && this.take('..') ? { k: 'interval', at: from.at, from, to: this.single() } : from;
-    this.depth--;
-    return node;
+    return this.nested(() => {
+      const from = this.single();
+      return from.k === 'int' && this.take('..') ? { k: 'interval', at: from.at, from, to: this.single() } : from;
+    });
   }
 
   /** Parses comma-separated values up to a closing bracket. */
   list(close: string): readonly TlaNode[] {
-    const items: TlaNode[] = [];
-    if (this.take(close)) return items;
-    for (;;) {
-      items.push(this.value());
-      if (this.take(close)) return items;
-      if (!this.take(',')) this.expected(`"," or ${JSON.stringify(close)}`);
-    }
+    return this.items(close, () => this.value());
   }
 
   private single(): TlaNode {
@@ -157,13 +94,13 @@ export class ValueReader {
     if (word === 'TRUE' || word === 'FALSE') return { k: 'bool', at, value: word === 'TRUE' };
     if (word === 'SUBSET' || word === 'UNION')
       this.fail('this large set is printed as a formula; use -dumpTrace json, which lists its elements', at);
-    if (this.source.text[this.at] !== '(') return { k: 'name', at, name: word };
+    if (this.text[this.at] !== '(') return { k: 'name', at, name: word };
     this.at++;
     return apalacheCall(at, word, this.list(')')) ?? this.fail(`${word}(...) does not give a value that can be read`, at);
   }
 
   private string(start: number): string {
-    const { text } = this.source;
+    const { text } = this;
     let value = '';
     for (;;) {
       const c = text[this.at++];
@@ -175,7 +112,7 @@ export class ValueReader {
 
   /** Parses an escape sequence. `lockstep tlc` prints control characters as `\uXXXX`. */
   private escaped(): string {
-    const { text } = this.source;
+    const { text } = this;
     const digits = /^u([0-9a-f]{4})/.exec(text.slice(this.at, this.at + 5))?.[1];
     if (digits === undefined) return ESCAPES[text[this.at++] ?? ''] ?? this.fail('invalid escape in a string', this.at - 2);
     this.at += 5;
@@ -215,7 +152,7 @@ export interface ValueContext {
   readonly heap: Heap;
   /** The names that are model values. If undefined, every name is accepted. */
   readonly modelValues: ReadonlySet<string> | undefined;
-  readonly source: TraceText;
+  readonly source: Source;
   /** Apalache writes model values as strings. */
   readonly quotesModelValues?: boolean;
 }
@@ -237,7 +174,7 @@ function decode(context: ValueContext, node: TlaNode): Id {
   const items = (nodes: readonly TlaNode[]): readonly Id[] => nodes.map((item) => decode(context, item));
   switch (node.k) {
     case 'int':
-      return heap.int(integer(context, node, node.text));
+      return heap.int(int32Of(context.source, node, node.text));
     case 'bool':
       return node.value ? 2 : 0;
     case 'str':
@@ -259,11 +196,6 @@ function decode(context: ValueContext, node: TlaNode): Id {
   }
 }
 
-function integer(context: ValueContext, node: TlaNode, text: string): number {
-  const n = Number(text);
-  return (n | 0) === n ? n : refuse(context.source, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
-}
-
 function decodeFunction(context: ValueContext, pairs: readonly (readonly [TlaNode, TlaNode])[]): Id {
   const values = new Map<Id, Id>();
   for (const [key, value] of pairs) {
@@ -277,7 +209,7 @@ function decodeFunction(context: ValueContext, pairs: readonly (readonly [TlaNod
 
 function decodeInterval(context: ValueContext, from: TlaNode, to: TlaNode): Id {
   if (from.k !== 'int' || to.k !== 'int') return refuse(context.source, to, 'an interval has two integers');
-  const [a, b] = [integer(context, from, from.text), integer(context, to, to.text)];
+  const [a, b] = [int32Of(context.source, from, from.text), int32Of(context.source, to, to.text)];
   const set = context.heap.interval(a, b);
   // As in the engine's own states, an interval is expanded unless it is too large to enumerate.
   return context.heap.isEnumerable(set) ? context.heap.norm(set) : set;

@@ -1,5 +1,6 @@
 /** `liveBinding`, which binds objects with state, async code and child processes. */
 import { basename } from 'node:path';
+import { asRecord } from '../../../src/core/assert.ts';
 import { usageError } from '../../checker/index.ts';
 import { type AnyBinding, anyBinding, type Binding, type BoundModel, type Relation } from '../compare/binding.ts';
 import { BindingError, type Misfit, suggestion } from '../compare/misfit.ts';
@@ -116,7 +117,8 @@ export type FieldRule = readonly [expected: string, test: (x: unknown) => boolea
 
 const isText = (x: unknown): boolean => typeof x === 'string' && x !== '';
 const isTexts = (x: unknown): boolean => Array.isArray(x) && x.every((item) => typeof item === 'string');
-const hasTexts = (x: unknown, ...names: readonly string[]): boolean => names.every((name) => isText(Object(x)[name]));
+const fieldsOf = (x: unknown): Readonly<Record<string, unknown>> => (typeof x === 'object' && x !== null ? asRecord(x) : {});
+const hasTexts = (x: unknown, ...names: readonly string[]): boolean => names.every((name) => isText(fieldsOf(x)[name]));
 export const FUNCTION: FieldRule = ['a function', (x) => typeof x === 'function'];
 /** Timers cannot wait longer than about 24 days. */
 export const TIMEOUT: FieldRule = ['a number of seconds, at most 1,000,000', (x) => typeof x === 'number' && x > 0 && x <= 1e6];
@@ -144,7 +146,7 @@ const OF_COMMAND: Readonly<Record<string, FieldRule>> = { ...COMMON, command: CO
 const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
   ...COMMON,
   ...Object.fromEntries(['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION])),
-  returns: ["an object such as { variable: 'last.reply', initial: 'none' }", (x) => hasTexts(x, 'variable') && 'initial' in Object(x)],
+  returns: ["an object such as { variable: 'last.reply', initial: 'none' }", (x) => hasTexts(x, 'variable') && 'initial' in fieldsOf(x)],
   clock: ["'virtual'", (x) => x === 'virtual'],
   concurrency: ['a whole number from 1 to 6', (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6],
 };

@@ -9,7 +9,7 @@ import { audit } from './audit.ts';
 import { type LiveBinding, startedBinding } from './binding.ts';
 import { confirm, unconfirmed } from './confirm.ts';
 import { BACKGROUND } from './contract.ts';
-import { Export } from './export.ts';
+import { counterexamplePaths, coveringPaths } from './export.ts';
 import { type Edge, type Route, Unfinished, UnusableKey } from './graph.ts';
 import { VARIANTS } from './merge.ts';
 import { LiveModel, type ModelOptions } from './model.ts';
@@ -131,8 +131,7 @@ function* reasonOf({ graph }: LiveModel, { message, advice, between }: Unfinishe
 
 function pathsOf(live: LiveModel, { verdict, divergence }: LockstepResult, name: string | undefined): readonly string[] | undefined {
   if (name === undefined || verdict === 'incomplete') return undefined;
-  const paths = new Export(live, name);
-  return divergence === undefined ? paths.covering() : paths.counterexample(divergence);
+  return divergence === undefined ? coveringPaths(live, name) : counterexamplePaths(live, name, divergence);
 }
 
 const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';

@@ -1,7 +1,7 @@
 /** Runs a system in a child process, which speaks JSON lines on stdin and stdout. docs/other-languages.md describes the protocol. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { TlaError } from '../../checker/index.ts';
-import { oneLine, truncate } from '../../support/index.ts';
+import { getOrCompute, oneLine, truncate } from '../../support/index.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import {
   type Action,
@@ -140,14 +140,7 @@ export class ChildDriver implements Driver {
   }
 
   private encode({ node, path, next }: Request): string {
-    const text = (action: Action): string => {
-      let found = this.texts.get(action);
-      if (found === undefined) {
-        found = JSON.stringify(action);
-        this.texts.set(action, found);
-      }
-      return found;
-    };
+    const text = (action: Action): string => getOrCompute(this.texts, action, () => JSON.stringify(action));
     return `{${node === undefined ? '' : `"node":${JSON.stringify(node)},`}"path":[${path.map(text).join()}],"next":[${next.map(text).join()}]}`;
   }
 
@@ -201,7 +194,8 @@ class Child {
 
   /** Sends all requests at once, and collects the replies. @param seconds the time limit for each reply */
   async exchange(requests: readonly string[], seconds: number): Promise<{ readonly lines: readonly string[]; readonly failure?: Failure }> {
-    [this.head, this.tail] = ['', ''];
+    this.head = '';
+    this.tail = '';
     this.process.stdin.write(`${requests.join('\n')}\n`);
     const timer = setTimeout(() => this.end(`${SLOW} within ${seconds} s`), seconds * 1000);
     while (this.lines.length < requests.length && this.ending === undefined) {

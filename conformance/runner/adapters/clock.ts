@@ -102,7 +102,8 @@ export class Clock {
 
   /** Fires one timer that is due, or ends a call of `advance`. @returns false if there is nothing to do */
   step(): boolean {
-    const [[timer], [goal]] = [this.pending(), this.goals];
+    const [timer] = this.pending();
+    const [goal] = this.goals;
     if (timer !== undefined && timer.due <= (goal?.time ?? this.now)) this.fire(timer);
     else if (goal !== undefined) {
       this.now = goal.time;

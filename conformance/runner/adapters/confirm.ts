@@ -50,7 +50,9 @@ function stepsOf(live: LiveModel, { kind, codeState, codeActions }: Divergence):
 /** True if one system takes the whole path, and its last action has the recorded result. */
 function* repeats(graph: Graph, root: Local, edges: readonly Edge[], isPatient: boolean, withActions: boolean = true): Waiting<boolean> {
   const { driver, nodes, fits } = graph.options;
-  const [node, path, edge] = [nodes[root.node], edges.map(({ action }) => action), edges.at(-1)];
+  const node = nodes[root.node];
+  const path = edges.map(({ action }) => action);
+  const edge = edges.at(-1);
   const to = edge === undefined ? root : edge.to;
   const [reply] = yield* driver.run([{ node, path, next: [], isPatient }]);
   if (reply === undefined || isFailure(reply.state)) return to === undefined;

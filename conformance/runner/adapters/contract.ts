@@ -135,3 +135,14 @@ export function isFields(x: Json | undefined): x is Fields {
 export function isList(x: Json | undefined): x is readonly Json[] {
   return Array.isArray(x);
 }
+
+/** Fields that begin with # belong to the runner. */
+export function ownFields(action: Action): readonly string[] {
+  return Object.keys(action).filter((name) => name !== 'type' && !name.startsWith('#'));
+}
+
+/** The items of a list. `{}` and null count as empty lists, because Go writes an empty collection as null. */
+export function itemsIn(x: readonly Json[] | Fields | null): readonly Json[] | undefined {
+  if (isList(x)) return x;
+  return Object.keys(x ?? {}).length === 0 ? [] : undefined;
+}

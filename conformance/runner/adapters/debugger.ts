@@ -44,13 +44,13 @@ function connect(): NonNullable<typeof debug> {
   return { session, box: id };
 }
 
-export type Parts = readonly (readonly [name: string, value: unknown])[];
+export type NamedValues = readonly (readonly [name: string, value: unknown])[];
 
 type Property = Pick<Runtime.PropertyDescriptor, 'name' | 'value'>;
 type Properties = Runtime.GetPropertiesReturnType & { readonly privateProperties?: readonly Property[] };
 
 /** An object's private fields, or undefined if the debugger cannot reach the object. */
-export function privateFields(x: object): Parts | undefined {
+export function privateFields(x: object): NamedValues | undefined {
   return inspected(x, ({ privateProperties = [] }) => privateProperties);
 }
 
@@ -58,7 +58,7 @@ export function privateFields(x: object): Parts | undefined {
 const closed: WeakSet<object> = new WeakSet();
 
 /** The variables around a function or class whose names occur in its source, and its static private fields. Globals are left out. */
-export function outerVariables(x: object): Parts {
+export function outerVariables(x: object): NamedValues {
   if (closed.has(x)) return [];
   const names = new Set(Function.prototype.toString.call(x).match(/(?<![^.]\.|[\p{ID_Continue}$])[\p{ID_Continue}$]+/gu));
   const found = inspected(x, ({ internalProperties, privateProperties = [] }) => {
@@ -72,7 +72,7 @@ export function outerVariables(x: object): Parts {
   return others;
 }
 
-function inspected(x: object, select: (all: Properties) => readonly Property[]): Parts | undefined {
+function inspected(x: object, select: (all: Properties) => readonly Property[]): NamedValues | undefined {
   debug ??= connect();
   box.target = x;
   const all = propertiesOf(callOnBox('function () { return this.target; }', []));

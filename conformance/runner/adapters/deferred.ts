@@ -168,7 +168,9 @@ export class Tracker {
     for (const { object } of open) Reflect.get(object, 'unref')?.call(object);
     const { failure } = work;
     work.open.clear();
-    [work.hasTasks, work.late, work.failure] = [false, undefined, undefined];
+    work.hasTasks = false;
+    work.late = undefined;
+    work.failure = undefined;
     if (failure !== undefined) throw failure.error;
   }
 

@@ -4,8 +4,8 @@
  */
 import { TlaError } from '../../checker/index.ts';
 import { getOrCompute, truncate } from '../../support/index.ts';
-import { callText } from '../compare/sides.ts';
 import type { Waiting } from '../compare/waiting.ts';
+import { callText } from '../report/action.ts';
 import {
   type Action,
   type Driver,
@@ -15,6 +15,7 @@ import {
   isFailure,
   type Json,
   type Observation,
+  ownFields,
   type Reply,
   type Sent,
   type Tried,
@@ -131,8 +132,7 @@ export class Graph {
       let at = node;
       for (const action of path) {
         const step = JSON.stringify([at, action]);
-        at = this.apart.get(step) ?? options.nodes.length + this.apart.size;
-        this.apart.set(step, at);
+        at = getOrCompute(this.apart, step, () => options.nodes.length + this.apart.size);
       }
     }
   }
@@ -290,15 +290,12 @@ export function routeTo(local: Local): Route {
   return { node: local.node, path: edgesTo(local).map((edge) => edge.action) };
 }
 
-/** Formats an action with its fields. Fields that begin with # belong to the runner. */
-export function actionText({ type, ...fields }: Action): string {
-  const own = Object.entries(fields).filter(([name]) => !name.startsWith('#'));
-  return callText(
-    type,
-    own.map(([, value]) => fieldText(value)),
-  );
+/** Formats an action with its fields. */
+export function actionText(action: Action): string {
+  const texts = ownFields(action).map((name) => fieldText(action[name]));
+  return callText(action.type, texts);
 }
 
-export function fieldText(value: Json | undefined): string {
+function fieldText(value: Json | undefined): string {
   return truncate(typeof value === 'string' ? value : JSON.stringify(value ?? null).replace(/"(\w+)":/g, '$1: '), 200);
 }

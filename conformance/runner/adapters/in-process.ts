@@ -239,7 +239,8 @@ export class InProcess<S, A, C> implements Driver {
     try {
       const instance = this.adapter.copy === undefined ? yield* this.replay(node, path) : yield* this.copied(base);
       const { effects, text } = yield* this.step(instance, action);
-      const [given, { options }] = [choicesOf(action), instance.around];
+      const given = choicesOf(action);
+      const { options } = instance.around;
       const made = options.map((_, i) => given[i] ?? 0);
       for (let i = given.length; i < options.length; i++)
         for (let option = 1; option < (options[i] ?? 0); option++) variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
@@ -360,11 +361,8 @@ export class InProcess<S, A, C> implements Driver {
     const state = isOwn ? this.looking(instance, () => this.adapter.key?.(instance.system)) : instance.system;
     if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
     const { clock } = instance.work;
-    const timers =
-      clock
-        ?.pending()
-        .map(({ due }) => due - clock.now)
-        .join() ?? '';
+    const delays = clock?.pending().map(({ due }) => due - clock.now) ?? [];
+    const timers = delays.join();
     if (typeof state === 'string') return digest(state) + timers;
     const { key, gap } = structuralKey(state, (x) => this.unwrap(instance, x));
     this.gap ??= gap && `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { types } from 'node:util';
-import { hasFieldsElsewhere, hasPrivateFields, type Parts, privateFields } from './debugger.ts';
+import { hasFieldsElsewhere, hasPrivateFields, type NamedValues, privateFields } from './debugger.ts';
 
 export interface Key {
   readonly key: string;
@@ -16,7 +16,7 @@ export interface Key {
 export type Unwrap = (x: object) => unknown;
 
 export function structuralKey(system: unknown, unwrap: Unwrap): Key {
-  const fast = new Outline(unwrap).of(system);
+  const fast = new Outline(system, unwrap);
   return { key: digest(fast.parts.join()), gap: fast.gap };
 }
 
@@ -28,14 +28,14 @@ export function digest(text: string): string {
 export type Snapshot = Pick<Outline, 'parts' | 'queue'>;
 
 /** Lists parts of an object or function that are not its fields. */
-type Hidden = (x: object) => Parts;
+type Hidden = (x: object) => NamedValues;
 
 export function snapshot(system: unknown, unwrap: Unwrap, hidden?: Hidden): Snapshot {
-  return new Outline(unwrap, hidden).of(system);
+  return new Outline(system, unwrap, hidden);
 }
 
 export function objectsIn(system: unknown, unwrap: Unwrap): readonly object[] {
-  return [...new Outline(unwrap).of(system).numbers.keys()];
+  return [...new Outline(system, unwrap).numbers.keys()];
 }
 
 /** Names the first field in which two systems differ. */
@@ -51,7 +51,7 @@ const READABLE: ReadonlySet<string> = new Set(['Object', 'Array', 'Map', 'Set', 
 interface Place {
   readonly value: unknown;
   readonly parent: Place | undefined;
-  readonly name: string | number;
+  readonly name: string;
 }
 
 class Outline {
@@ -63,15 +63,11 @@ class Outline {
   /** A queue instead of recursion, because a linked list may be long. */
   readonly queue: Place[] = [];
 
-  constructor(unwrap: Unwrap, hidden?: Hidden) {
+  constructor(system: unknown, unwrap: Unwrap, hidden?: Hidden) {
     this.unwrap = unwrap;
     this.hidden = hidden;
-  }
-
-  of(system: unknown): this {
     this.queue.push({ value: system, parent: undefined, name: '' });
     for (const place of this.queue) this.parts.push(this.describe(place.value, place));
-    return this;
   }
 
   private describe(x: unknown, place: Place): string {
@@ -147,7 +143,7 @@ export function isNative(f: object): boolean {
 }
 
 function pathOf(place: Place): string {
-  const names: (string | number)[] = [];
+  const names: string[] = [];
   for (let at: Place | undefined = place; at !== undefined; at = at.parent) if (at.name !== '') names.push(at.name);
   return names.length === 0 ? 'the system' : `the field ${names.reverse().join('.')}`;
 }

@@ -119,9 +119,7 @@ export class LiveModel implements Running<number, Edge> {
       actions: (node) => ofNode[node] ?? [],
       validate: (seen) => this.variables.validate(seen),
       fits: (variables, { values, seen }) =>
-        values === undefined
-          ? JSON.stringify(variables) === JSON.stringify(seen.variables)
-          : this.variables.fit(variables, values, undefined),
+        values === undefined ? JSON.stringify(variables) === JSON.stringify(seen.variables) : this.variables.fit(variables, values),
       apart,
       isSplit,
       keysRepeat: variants === undefined,
@@ -218,7 +216,7 @@ export class LiveModel implements Running<number, Edge> {
     const fitting = all.filter(
       ({ state }) =>
         variables.withOnly(state, []).every((value, i) => value === state[i]) &&
-        graph.roots.every((root) => variables.fit(root.seen.variables, variables.partOf(state, root.node), undefined)),
+        graph.roots.every((root) => variables.fit(root.seen.variables, variables.partOf(state, root.node))),
     );
     const [first] = all;
     if (first === undefined) throw new TlaError('config', 'The specification has no initial state');

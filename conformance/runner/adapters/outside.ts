@@ -5,7 +5,7 @@
 import { createRequire } from 'node:module';
 import { types } from 'node:util';
 import type { Request } from './contract.ts';
-import { outerVariables, type Parts } from './debugger.ts';
+import { type NamedValues, outerVariables } from './debugger.ts';
 import { type Edge, edgesFrom, type Graph, merged, routeTo } from './graph.ts';
 import { isNative, objectsIn, type Snapshot, snapshot, type Unwrap } from './key.ts';
 
@@ -51,7 +51,7 @@ export class Outside {
     return () => {
       let opened = 0;
       const objects = objectsIn(system, unwrap);
-      const hidden = (x: object): Parts => {
+      const hidden = (x: object): NamedValues => {
         if (types.isWeakMap(x)) return [['', objects.filter((one) => x.has(one)).map((one) => x.get(one))]];
         if (types.isWeakSet(x)) return [['', objects.filter((one) => x.has(one)).length]];
         if (typeof x !== 'function')
@@ -71,8 +71,8 @@ export class Outside {
 }
 
 /** The source of a class includes its methods. Methods that were assigned to a prototype are enumerable. */
-function partsOfFunction(x: object): Parts {
+function partsOfFunction(x: object): NamedValues {
   const fields = [x, Reflect.get(x, 'prototype') ?? {}].flatMap((owner) => Object.entries(Object.getOwnPropertyDescriptors(owner)));
-  const own: Parts = fields.filter(([, { enumerable }]) => enumerable).map(([name, { value }]) => [name, value]);
+  const own: NamedValues = fields.filter(([, { enumerable }]) => enumerable).map(([name, { value }]) => [name, value]);
   return [...outerVariables(x), ...own, ['', Object.getPrototypeOf(x)]];
 }

@@ -147,8 +147,8 @@ export class Scheduler {
     const firstTimer = this.pending.find(({ due }) => due === soonest);
     const completions = this.pending.flatMap((one, i) => {
       const type = one.task?.isRunning === true ? one.task.action.type : BACKGROUND;
-      const phases =
-        one.due !== undefined ? (one === firstTimer ? ['return'] : []) : one.result === undefined ? ['return', 'run'] : ['return'];
+      if (one.due !== undefined && one !== firstTimer) return [];
+      const phases = one.due === undefined && one.result === undefined ? ['return', 'run'] : ['return'];
       return phases.map((phase) => ({ type, [PENDING]: i, [PHASE]: phase }));
     });
     const timers = this.pending.filter(({ due }) => due !== undefined).length;

@@ -3,13 +3,13 @@
  * The runner then verifies these steps, as it does for any binding.
  */
 import { initialStatesOf, loadValues, type Program, type Sink, TlaError, usageError } from '../../checker/index.ts';
-import { groupBy } from '../../support/index.ts';
+import { getOrCompute, groupBy, uniqueBy } from '../../support/index.ts';
 import type { SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
 import { evaluate } from '../compare/collector.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { Recent } from '../compare/recent.ts';
-import { type Action, BACKGROUND, type Call } from './contract.ts';
+import { type Action, BACKGROUND, type Call, ownFields } from './contract.ts';
 import type { Values } from './values.ts';
 import { fieldName, Witnesses } from './witnesses.ts';
 
@@ -45,7 +45,7 @@ export class Steps {
   private readonly program: Program;
   private readonly values: Values;
   private readonly witnesses: Witnesses;
-  private readonly byName: Map<string, Step[]> = new Map();
+  private readonly byName: ReadonlyMap<string, readonly Step[]>;
   private readonly byText: Map<string, readonly Step[]> = new Map();
   private readonly byObject: Recent<readonly Step[]> = new Recent(1 << 16);
   private found: State[] = [];
@@ -55,18 +55,14 @@ export class Steps {
     this.program = program;
     this.values = values;
     this.witnesses = new Witnesses(program.model);
-    const steps = new Map<string, Step & { readonly instances: number[] }>();
-    program.instances.forEach(({ name, parameters }, i) => {
-      const identity = `${name} ${parameters.map((p) => p.value).join()}`;
-      const known = steps.get(identity);
-      if (known !== undefined) return void known.instances.push(i);
+    const groups = groupBy(program.instances.entries(), ([, { name, parameters }]) => `${name} ${parameters.map((p) => p.value)}`);
+    this.all = [...groups.values()].map((same) => {
+      const [, { name, parameters }] = same[0];
       const fields = parameters.map((p) => [fieldName(p.name), values.toJson(p.value)] as const);
       const bare = { name, parameters: parameters.map((p) => tlaValue(p.value)) };
-      const step = { ...bare, instances: [i], action: { type: name, ...Object.fromEntries(fields) }, alone: [bare] };
-      steps.set(identity, step);
-      if (this.byName.get(name)?.push(step) === undefined) this.byName.set(name, [step]);
+      return { ...bare, instances: same.map(([i]) => i), action: { type: name, ...Object.fromEntries(fields) }, alone: [bare] };
     });
-    this.all = [...steps.values()];
+    this.byName = groupBy(this.all, (step) => step.name);
   }
 
   get names(): readonly string[] {
@@ -90,7 +86,7 @@ export class Steps {
   /** The fields of an action that are not parameters of its step. */
   private choicesOf(action: Action): readonly string[] {
     const example = this.named(action)[0] ?? this.byName.get(action.type)?.[0];
-    return fieldsOf(action).filter((name) => example?.action[name] === undefined);
+    return ownFields(action).filter((name) => example?.action[name] === undefined);
   }
 
   /** The parameters of its step that an action leaves open. */
@@ -105,13 +101,8 @@ export class Steps {
 
   /** The steps with an action's name and parameters. A parameter that the action lacks may have any value. */
   named(action: Action): readonly Step[] {
-    let found = this.byObject.get(action);
-    if (found !== undefined) return found;
-    const text = JSON.stringify(action);
-    found = this.byText.get(text) ?? this.byName.get(action.type)?.filter((step) => this.agrees(action, step)) ?? [];
-    this.byText.set(text, found);
-    this.byObject.set(action, found);
-    return found;
+    const search = (): readonly Step[] => this.byName.get(action.type)?.filter((step) => this.agrees(action, step)) ?? [];
+    return getOrCompute(this.byObject, action, () => getOrCompute(this.byText, JSON.stringify(action), search));
   }
 
   private agrees(action: Action, step: Step): boolean {
@@ -138,7 +129,7 @@ export class Steps {
   /** The step to name in a report if an action has no explanation. */
   claimed(action: Action): SpecStep {
     const [example] = this.byName.get(action.type) ?? [];
-    const parameters = (example === undefined ? fieldsOf(action) : parameterNames(example)).map((name, i) =>
+    const parameters = (example === undefined ? ownFields(action) : parameterNames(example)).map((name, i) =>
       tlaValue(this.values.toValue(action[name], example?.parameters[i])),
     );
     return this.named(action)[0] ?? { name: action.type, parameters };
@@ -167,7 +158,8 @@ export class Steps {
   private taken(run: Run, action: Action): readonly Run[] {
     const all = this.extend([run], this.has(action.type) ? this.named(action) : this.all);
     if (all.length === 0 || this.isPlain(action)) return all;
-    const [names, choices] = [fieldsOf(action), this.choicesOf(action)];
+    const names = ownFields(action);
+    const choices = this.choicesOf(action);
     const fitting = this.witnesses
       .of(run.state, action.type, names)
       ?.filter(({ values }) => names.every((name, i) => values[i] === undefined || this.values.fits(action[name], values[i])));
@@ -187,7 +179,7 @@ export class Steps {
       const binds = (name: string): boolean => this.witnesses.binds(action.type, name);
       if (!this.defines(action.type) || !this.choicesOf(action).every(binds)) this.reported(action);
       // The step could then be explained by another value than the one that the code was given.
-      const dropped = fieldsOf(cause).find((name) => action[name] === undefined && binds(name));
+      const dropped = ownFields(cause).find((name) => action[name] === undefined && binds(name));
       runs = bounded(runs.flatMap((run) => this.taken(doubted(run, cause, dropped), action)));
     }
     return runs;
@@ -201,7 +193,7 @@ export class Steps {
     if (!this.defines(action.type)) {
       // Otherwise, a call whose work is done twice would pass as two calls.
       const free = action.type === BACKGROUND ? this.all.filter(({ name }) => !this.offered.has(name)) : this.all;
-      return [run, ...this.extend([doubted(run, action, fieldsOf(action)[0])], free)];
+      return [run, ...this.extend([doubted(run, action, ownFields(action)[0])], free)];
     }
     const own = this.taken({ steps: run.steps, state: run.state }, action);
     // A field that is not compared may stand for a choice that is disabled.
@@ -233,11 +225,6 @@ function parameterNames({ action }: Step): readonly string[] {
   return Object.keys(action).slice(1);
 }
 
-/** Fields that begin with # belong to the runner. */
-function fieldsOf(action: Action): readonly string[] {
-  return Object.keys(action).filter((name) => name !== 'type' && !name.startsWith('#'));
-}
-
 function doubted(run: Run, { type }: Action, field: string | undefined): Run {
   return field === undefined ? run : { ...run, uncompared: `the field ${field} of ${type}` };
 }
@@ -250,6 +237,5 @@ function bounded(runs: readonly Run[]): readonly Run[] {
 
 /** Keeps the first run to each state. */
 function distinct(runs: readonly Run[]): readonly Run[] {
-  if (runs.length < 2) return runs;
-  return [...groupBy(runs, (run) => run.state.join()).values()].map(([first]) => first);
+  return uniqueBy(runs, (run) => run.state.join());
 }

@@ -2,11 +2,21 @@
  * Compares plain JSON with TLA+ values. JSON cannot tell a set from a sequence or a string from a model value, so the specification's
  * value decides how the JSON is read. That is why an adapter needs no types.
  */
-import { constantValue, type Heap, K_MODEL, type Model, orUndefined, TlaError } from '../../checker/index.ts';
-import { functionOf, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
+import {
+  constantValue,
+  functionOf,
+  type Heap,
+  K_MODEL,
+  type Model,
+  orUndefined,
+  sequenceOf,
+  setOf,
+  TlaError,
+} from '../../checker/index.ts';
+import { scalarOf } from '../../traces/index.ts';
 import { withDuplicate } from '../compare/duplicates.ts';
 import { explicit } from '../compare/tla.ts';
-import { type Fields, isFields, isList, type Json } from './contract.ts';
+import { type Fields, isFields, isList, itemsIn, type Json } from './contract.ts';
 
 type Entry = readonly [key: number, value: number];
 
@@ -51,7 +61,7 @@ export class Values {
     const scalar = scalarOf(this.heap, id);
     if (scalar !== undefined) return json === scalar || (json === null && this.isNil(id));
     if (typeof json !== 'object') return false;
-    if (this.heap.isSet(id)) return this.fitsSet(isList(json) ? json : sizeOf(json) === 0 ? [] : undefined, this.elements(id));
+    if (this.heap.isSet(id)) return this.fitsSet(itemsIn(json), this.elements(id));
     const entries = this.entries(id);
     if (sizeOf(json) !== entries.length) return false;
     return entries.every(([key, value], i) => this.fits(this.partOf(json, entries, key, i), value));
@@ -154,10 +164,7 @@ export class Values {
   elements(set: number): readonly number[] {
     const { heap } = this;
     if (!heap.isEnumerable(set)) throw new TlaError('evaluation', `${heap.toText(set)} has no JSON form`);
-    const whole = explicit(heap, set);
-    const found: number[] = [];
-    for (let i = 0, n = heap.size(whole); i < n; i++) found.push(heap.elem(whole, i));
-    return found;
+    return heap.shapeFields(explicit(heap, set));
   }
 
   private entries(f: number): readonly Entry[] {

@@ -1,6 +1,5 @@
 /** Relates what `read` returns to the specification's variables, for a whole system or for nodes and a network. */
-import { constantValue, type Model, TlaError } from '../../checker/index.ts';
-import { setOf } from '../../traces/index.ts';
+import { constantValue, type Model, setOf, TlaError } from '../../checker/index.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Fields, Observation } from './contract.ts';
 import type { Local, Message } from './graph.ts';

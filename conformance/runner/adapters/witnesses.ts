@@ -12,6 +12,7 @@ import {
   withoutProperties,
   type X,
 } from '../../checker/index.ts';
+import { type Subactions, subactionsOf } from '../compare/called.ts';
 import { evaluate } from '../compare/collector.ts';
 
 /** One result of an action. */
@@ -129,18 +130,10 @@ export class Witnesses {
     return rebuild((part) => found.get(part) ?? (isConjunction ? part : miss(part)));
   }
 
-  /** The actions that `x` consists of. */
-  private partsOf(x: X): { readonly parts: readonly X[]; readonly rebuild: (f: (part: X) => X) => X } {
-    if (x.k === 'prim' && (x.op === '/\\' || x.op === '\\/')) return { parts: x.args, rebuild: (f) => ({ ...x, args: x.args.map(f) }) };
-    if (x.k === 'let' || (x.k === 'quant' && x.q === 'E')) return { parts: [x.body], rebuild: (f) => ({ ...x, body: f(x.body) }) };
-    if (x.k === 'if') return { parts: [x.then, x.else], rebuild: (f) => ({ ...x, then: f(x.then), else: f(x.else) }) };
-    if (x.k === 'case')
-      return {
-        parts: [...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])],
-        rebuild: (f) => ({ ...x, arms: x.arms.map((arm) => ({ ...arm, value: f(arm.value) })), other: x.other && f(x.other) }),
-      };
+  /** Like `subactionsOf`, but also enters a definition. */
+  private partsOf(x: X): Subactions {
     const op = x.k === 'call' ? x.op : undefined;
-    if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive) return { parts: [], rebuild: () => x };
+    if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive) return subactionsOf(x);
     const { body } = op;
     const rebuild = (f: (part: X) => X): X => {
       const copy = { ...op, body: f(body) };

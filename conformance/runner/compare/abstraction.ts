@@ -6,8 +6,9 @@ import type { Program } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import type { Abstraction } from './binding.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
+import type { SpecState } from './collector.ts';
 import type { Duplicates } from './duplicates.ts';
-import { type Misfit, misread, rawProperty } from './misfit.ts';
+import { type Misfit, misread, quoted, rawProperty } from './misfit.ts';
 import { Recent } from './recent.ts';
 
 /** The number of cached results per part. */
@@ -43,23 +44,17 @@ interface Known<S> {
 }
 
 /** Combines the parts of a state into the specification's state. */
-export interface Parts {
-  /** The values of all variables, in the order of the spec. */
-  values(parts: readonly PartValue[]): readonly TlaValue[];
-  /** The two halves of the fingerprint of the spec's state. */
-  fpA(parts: readonly PartValue[]): number;
-  fpB(parts: readonly PartValue[]): number;
-}
+export type PartCombiner = Pick<Abstractions<unknown>, 'values' | 'fpA' | 'fpB'>;
 
 /** The abstraction function of a binding. */
-export class Abstractions<S> implements Parts {
+export class Abstractions<S> {
   private readonly program: Program;
   private readonly duplicates: Duplicates<S>;
   private readonly groups: readonly Group<S>[];
   /** For each variable, the position of its value among the parts. */
   private readonly places: readonly { readonly group: number; readonly index: number }[];
   /** A reference state. A fingerprint is a sum over the variables, so each part's contribution is measured against this state. */
-  private base: { readonly values: readonly number[]; readonly fpA: number; readonly fpB: number } | undefined;
+  private base: SpecState | undefined;
   private readonly terms: Int32Array = new Int32Array(4 << TERM_BITS).fill(-1);
 
   /** @param table must have exactly one entry for each variable of the specification */
@@ -143,6 +138,7 @@ export class Abstractions<S> implements Parts {
     return out;
   }
 
+  /** The two halves of the fingerprint of the spec's state. */
   fpA(parts: readonly PartValue[]): number {
     let sum = this.base?.fpA ?? 0;
     for (const part of parts) sum = (sum + part.a) | 0;
@@ -185,7 +181,7 @@ export class Abstractions<S> implements Parts {
     return at;
   }
 
-  private hashed(values: readonly number[]): { readonly values: readonly number[]; readonly fpA: number; readonly fpB: number } {
+  private hashed(values: readonly number[]): SpecState {
     const { program } = this;
     program.assign(values);
     program.hash();
@@ -211,6 +207,6 @@ function readError<S>(read: (s: S) => unknown, state: S, isUnknownToSpec: boolea
     return ` cannot be read: ${messageOf(error)}${misread(read, state)}`;
   }
   if (typeof value === 'number' && (!isUnknownToSpec || rawProperty(read, '=> *') === undefined)) return undefined;
-  const found = typeof value === 'object' ? 'an object' : typeof value === 'string' ? JSON.stringify(value) : String(value);
+  const found = typeof value === 'object' ? 'an object' : quoted(value);
   return ` must return a value built with t, such as t.int(...) or t.set([...]); it returns ${found}${misread(read, state)}`;
 }

@@ -166,12 +166,7 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
 }
 
 /** A binding with its type parameters erased, so that different bindings fit in one list. */
-export interface AnyBinding {
-  readonly protocol: string;
-  readonly part?: string | undefined;
-  readonly relation?: Relation | undefined;
-  readonly spec: string;
-  readonly models: readonly BoundModel[];
+export interface AnyBinding extends Pick<Binding<unknown, Tagged>, 'protocol' | 'part' | 'relation' | 'spec' | 'models'> {
   /** The stack trace from the binding's creation, which lets error messages point to its source. */
   readonly madeAt?: string | undefined;
   /** Calls `use` with the fully typed binding. */

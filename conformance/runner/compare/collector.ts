@@ -1,10 +1,20 @@
 /** Runs the compiled specification, and collects the states that it generates. */
 import { type Program, type Sink, withPlace } from '../../checker/index.ts';
-import type { SpecState } from './sides.ts';
+
+/** Values of the spec's variables, and their fingerprint. */
+export interface SpecState {
+  readonly values: readonly number[];
+  readonly fpA: number;
+  readonly fpB: number;
+}
 
 /** Runs compiled code, and adds its current position to an evaluation error. */
 export function evaluate<T>(program: Program, run: () => T): T {
   return withPlace(run, () => program.position());
+}
+
+export function stateKey({ fpA, fpB }: SpecState): string {
+  return `${fpA},${fpB}`;
 }
 
 export function isSameState(a: SpecState, b: SpecState): boolean {

@@ -3,16 +3,17 @@
  * helper definition causes the difference.
  */
 
-import { match, P } from 'ts-pattern';
 import type { Tagged } from '../../../src/core/index.ts';
 import { compileProgram, formatLoc, loadValues, type OpSym, type Program, successorsOf } from '../../checker/index.ts';
-import { messageOf } from '../../support/index.ts';
+import { attempt, messageOf } from '../../support/index.ts';
+import { callText } from '../report/action.ts';
 import type { HelperCall } from './binding.ts';
 import { calledDefinitions } from './called.ts';
 import { miscalled } from './fit.ts';
+import { STUTTER } from './labels.ts';
 import type { PairCheck } from './pair.ts';
 import type { Divergence, HelperDifference, PathStep } from './result.ts';
-import { type CodeSuccessor, callText, type LeftOut, type Mismatch, type Pair, type PairPath, type Sides, STUTTER } from './sides.ts';
+import { actionOf, type CodeSuccessor, type LeftOut, type Mismatch, type Pair, type PairPath, type Sides } from './sides.ts';
 import { explicit } from './tla.ts';
 
 /** Converts a pair to a step of a reported path. */
@@ -75,8 +76,8 @@ function reportOf<S, A extends Tagged>(
   const isSingle = 'successor' in m && (m.kind === 'not-a-stutter' || allowed !== undefined);
   const code = (isSingle ? [m.successor] : successors.filter((c) => label >= 0 && c.label === label)).map((c) => c.values);
   const isOwn = allowed !== undefined || (sides.running !== undefined && sides.relation === 'refines');
-  const step = label >= 0 && !isOwn ? sides.labelText(label) : m.kind === 'no-such-step' ? m.text : ownText(sides, m);
-  const action = actionTypeOf(m) ?? boundTo(sides, pair, label);
+  const step = label >= 0 && !isOwn ? sides.labelText(label) : ownText(sides, m);
+  const action = actionOf(m)?.type ?? boundTo(sides, pair, label);
   const isUnwritten = code.length === 0 && action !== undefined && sides.unwritten.has(action);
   const text = `${isUnwritten ? `${action} is not written yet: ` : ''}${mismatchText(m, step, spec.length, code.length)}`;
   // The error of a child process goes on with its output.
@@ -96,29 +97,16 @@ function reportOf<S, A extends Tagged>(
 type StepMismatch<S, A> = Exclude<Mismatch<S, A>, { readonly kind: 'left-out' | 'no-sequence' | 'broken' }>;
 
 function labelOf<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, m: StepMismatch<S, A>): number {
-  switch (m.kind) {
-    case 'spec-only':
-      return sides.labelOfInstance[m.instance] ?? STUTTER;
-    case 'code-only':
-      return m.successor.label;
-    case 'code-failed':
-      return sides.labelFor(m.action, pair.state).label;
-    case 'not-a-stutter':
-    case 'no-such-step':
-      return STUTTER;
-  }
-}
-
-/** Returns the type of the code's action that caused the mismatch, if known. */
-function actionTypeOf(m: StepMismatch<unknown, Tagged>): string | undefined {
-  if (m.kind === 'spec-only') return undefined;
-  return 'action' in m ? m.action.type : m.successor.action.type;
+  if (m.kind === 'spec-only') return sides.labelOfInstance[m.instance] ?? STUTTER;
+  if (m.kind === 'code-only') return m.successor.label;
+  return m.kind === 'code-failed' ? sides.labelFor(m.action, pair.state).label : STUTTER;
 }
 
 /** Names an action of the code that is not bound to a single step. */
 function ownText<S, A extends Tagged>(sides: Sides<S, A>, m: StepMismatch<S, A>): string | undefined {
-  if (sides.running === undefined || m.kind === 'spec-only') return actionTypeOf(m);
-  return sides.actionText('action' in m ? m.action : m.successor.action);
+  if (m.kind === 'no-such-step') return m.text;
+  const action = actionOf(m);
+  return action === undefined || sides.running === undefined ? action?.type : sides.actionText(action);
 }
 
 /** Returns the type of the code's action that is bound to a step of the specification. */
@@ -130,21 +118,12 @@ function boundTo<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, label: 
 
 /** Describes a mismatch in one sentence. `spec` and `code` are the numbers of states that the step leads to on each side. */
 function mismatchText(m: StepMismatch<unknown, Tagged>, step: string | undefined, spec: number, code: number): string {
-  return match({ m, spec, code })
-    .with(
-      { m: { kind: 'code-failed' } },
-      ({ m: { action, error } }) => `the code raised an error in ${step ?? action.type}: ${messageOf(error)}`,
-    )
-    .with({ m: { kind: 'no-such-step' } }, () => `the code took ${step}, which is not a step of the specification`)
-    .with(
-      { m: { kind: 'not-a-stutter' } },
-      ({ m: { successor } }) =>
-        `the code's action ${step ?? successor.action.type} is bound to no step of the specification, but changes its variables`,
-    )
-    .with({ code: 0 }, () => `the specification takes ${step} here, the code does not`)
-    .with({ spec: 0 }, () => `the code takes ${step} here, the specification does not`)
-    .with({ m: { kind: P.union('spec-only', 'code-only') } }, () => `${step} leads to different states`)
-    .exhaustive();
+  if (m.kind === 'code-failed') return `the code raised an error in ${step}: ${messageOf(m.error)}`;
+  if (m.kind === 'no-such-step') return `the code took ${step}, which is not a step of the specification`;
+  if (m.kind === 'not-a-stutter') return `the code's action ${step} is bound to no step of the specification, but changes its variables`;
+  if (code === 0) return `the specification takes ${step} here, the code does not`;
+  if (spec === 0) return `the code takes ${step} here, the specification does not`;
+  return `${step} leads to different states`;
 }
 
 /** Returns the location of the action's definition in the specification, or of its conjunction if it has no definition. */
@@ -264,14 +243,8 @@ function helperOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m: Mis
   return undefined;
 }
 
-/** A program that is compiled to call helpers, and the comma-separated names of those helpers. */
-interface Callable {
-  readonly names: string;
-  readonly program: Program;
-}
-
-/** One such program is cached per model. It is compiled when the first divergence is reported. */
-const callables = new WeakMap<Program, Callable>();
+/** For each model, a program that can call the helpers with these names. It is compiled when the first divergence is reported. */
+const callables = new WeakMap<Program, { readonly names: string; readonly program: Program }>();
 
 /** Returns the innermost helper that the steps use and whose result differs between the two sides, if there is one. */
 export function helperDifference<S, A extends Tagged>(
@@ -291,12 +264,10 @@ export function helperDifference<S, A extends Tagged>(
   const found = names.flatMap((name) => {
     const calls = actions.flatMap((action) => attempt(() => helpers[name]?.(at.state, action)) ?? []);
     const different = calls.map((call) => difference(helperProgram, name, call)).find((d) => d !== undefined);
-    return different === undefined ? [] : definition(name).map((op) => ({ op, ...different, source: formatLoc(op.loc) }));
+    return different === undefined ? [] : definition(name).map((op) => ({ op, different }));
   });
   const innermost = found.find(({ op }) => found.every((other) => other.op === op || !uses(op, other.op))) ?? found[0];
-  if (innermost === undefined) return undefined;
-  const { op: _, ...result } = innermost;
-  return result;
+  return innermost && { ...innermost.different, source: formatLoc(innermost.op.loc) };
 }
 
 function uses({ body }: OpSym, wanted: OpSym): boolean {
@@ -320,12 +291,4 @@ function difference(program: Program, name: string, call: HelperCall): Omit<Help
   if (found === undefined || found === is) return undefined;
   const parameters = of.map((x) => heap.toText(x));
   return { name, call: callText(name, parameters), spec: found, code: is };
-}
-
-function attempt<T>(f: () => T): T | undefined {
-  try {
-    return f();
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,6 @@
 /** An array with a repeated element is not a set, so it is converted to a value that equals no value of the specification. */
 import type { Heap } from '../../checker/index.ts';
-import { truncate } from '../../support/index.ts';
+import { attempt, truncate } from '../../support/index.ts';
 import { hasJson, typedAs } from './cast.ts';
 
 /** The value for a list with a duplicate, or undefined if it has none. No specification has a model value with such a name. */
@@ -50,14 +50,12 @@ export class Duplicates<S> {
   /** Returns undefined if the variable cannot be computed without that item. */
   private countWithout(repeat: Repeat | undefined): number | undefined {
     this.count = 0;
-    try {
+    const count = attempt(() => {
       this.variable?.(typedAs(copyWithout(this.state, repeat)));
       return this.count;
-    } catch {
-      return undefined;
-    } finally {
-      this.count = undefined;
-    }
+    });
+    this.count = undefined;
+    return count;
   }
 }
 
@@ -74,15 +72,15 @@ function isList(x: unknown): x is Iterable<unknown> {
 function repeatsIn(state: unknown): readonly Repeat[] {
   const found: Repeat[] = [];
   // The text ignores order, because any array may stand for a set.
-  const textOf = (x: unknown): string => {
+  const unorderedText = (x: unknown): string => {
     if (typeof x !== 'object' || x === null) return `${typeof x} ${String(x)}`;
     if (hasJson(x)) return JSON.stringify(x);
-    const items = isList(x) ? Array.from(x, textOf) : Object.entries(x).map(([name, value]) => `${name}: ${textOf(value)}`);
+    const items = isList(x) ? Array.from(x, unorderedText) : Object.entries(x).map(([name, value]) => `${name}: ${unorderedText(value)}`);
     const index = firstRepeat(items);
     if (index >= 0) found.push({ list: x, index });
     return `[${items.sort()}]`;
   };
-  textOf(state);
+  unorderedText(state);
   return found;
 }
 
@@ -91,5 +89,6 @@ function copyWithout(x: unknown, repeat: Repeat | undefined): unknown {
   if (typeof x !== 'object' || x === null || hasJson(x)) return x;
   if (!isList(x)) return Object.fromEntries(Object.entries(x).map(([name, value]) => [name, copyWithout(value, repeat)]));
   const items = [...x].filter((_, i) => x !== repeat?.list || i !== repeat.index).map((item) => copyWithout(item, repeat));
-  return x instanceof Map ? new Map(typedAs<[unknown, unknown][]>(items)) : x instanceof Set ? new Set(items) : items;
+  if (x instanceof Map) return new Map(typedAs<[unknown, unknown][]>(items));
+  return x instanceof Set ? new Set(items) : items;
 }

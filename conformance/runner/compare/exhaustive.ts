@@ -8,7 +8,7 @@ import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import { assumedBy, type Entry, invalidBy, Reached, stepHash, unprovedBy } from './reached.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
-import { type CodeSuccessor, type Pair, type PairPath, Sides, STUTTER } from './sides.ts';
+import { type CodeSuccessor, type Pair, type PairPath, Sides } from './sides.ts';
 import { atOnce, type Waiting } from './waiting.ts';
 
 export interface LockstepOptions {
@@ -75,7 +75,6 @@ class Exhaustive<S, A extends Tagged> {
   private readonly tally: Tally<S, A>;
   private initial: readonly Pair<S>[] = [];
   private current: readonly Entry<Pair<S>>[] = [];
-  private from: Entry<Pair<S>> | undefined;
   private expanded = 0;
   private depth = 0;
   private readonly levels: number[] = [];
@@ -90,15 +89,11 @@ class Exhaustive<S, A extends Tagged> {
     this.reached = new Reached(options.isShipped);
     this.tally = new Tally(this.sides);
     this.growth = new Growth(this.sides);
-    this.comparison = pairCheck(
-      this.sides,
-      (c) => this.visit(c, c.index),
-      (pair) => this.reached.find(pair) >= 0,
-    );
+    this.comparison = pairCheck(this.sides, (pair) => this.reached.find(pair) >= 0);
   }
 
-  private visit(pair: Pair<S>, choice: number): void {
-    const { reached, from } = this;
+  private visit(pair: Pair<S>, choice: number, from?: Entry<Pair<S>>): void {
+    const { reached } = this;
     // A step that changed nothing cannot lead to a new pair.
     if (from !== undefined && pair.state === from.node.state) return;
     const known = reached.find(pair);
@@ -110,9 +105,8 @@ class Exhaustive<S, A extends Tagged> {
     if (this.sides.running !== undefined) yield* this.sides.running.prepare([]);
     const limit = this.options.maxStates ?? Infinity;
     const initial = initialPairsUpTo(this.sides, limit);
-    if (initial === undefined)
-      return this.result('incomplete', false, undefined, `the specification has more initial states than the limit of ${limit}`);
-    if ('divergence' in initial) return this.result('divergent', false, initial.divergence);
+    if (initial === undefined) return this.result('incomplete', `the specification has more initial states than the limit of ${limit}`);
+    if ('divergence' in initial) return { ...this.result('divergent'), divergence: initial.divergence };
     this.initial = initial.pairs;
     for (const [i, pair] of initial.pairs.entries()) this.visit(pair, i);
     for (;;) {
@@ -124,15 +118,15 @@ class Exhaustive<S, A extends Tagged> {
       const stop = yield* this.level();
       if (stop !== undefined) return stop;
     }
-    if (this.tally.steps === 0) return this.result('incomplete', false, undefined, 'no step was compared');
-    const unwritten = [...this.sides.unwritten];
-    if (unwritten.length > 0) return this.result('incomplete', false, undefined, `not written yet: ${unwritten.join(', ')}`);
-    if (this.sides.running !== undefined) return this.result('identical', true);
+    const shortfall = this.tally.shortfall();
+    if (shortfall !== undefined) return this.result('incomplete', shortfall);
+    if (this.sides.running !== undefined) return this.result('identical');
     const { sameness } = this.reached;
-    const [invalid, unproved] = [invalidBy(sameness), unprovedBy(sameness)];
-    if (invalid !== undefined) return { ...this.result('incomplete', false, undefined, invalid), sameness };
-    if (unproved !== undefined) return { ...this.result('identical', false), sameness, unproved };
-    return { ...this.result('identical', true), sameness, assumed: assumedBy(sameness) };
+    const invalid = invalidBy(sameness);
+    if (invalid !== undefined) return { ...this.result('incomplete', invalid), sameness };
+    const unproved = unprovedBy(sameness);
+    if (unproved !== undefined) return { ...this.result('identical'), complete: false, sameness, unproved };
+    return { ...this.result('identical'), sameness, assumed: assumedBy(sameness) };
   }
 
   /** Expands one level of the search, and returns a result if the check ends there. */
@@ -147,12 +141,12 @@ class Exhaustive<S, A extends Tagged> {
         this.report(i);
       }
       const divergence = this.expand(entry);
-      if (divergence !== undefined) return this.result('divergent', false, divergence);
-      if (reached.states > limit) return this.result('incomplete', false, undefined, `the limit of ${limit} states was reached`);
+      if (divergence !== undefined) return { ...this.result('divergent'), divergence };
+      if (reached.states > limit) return this.result('incomplete', `the limit of ${limit} states was reached`);
       // An explicit limit already guarantees that the search ends. A live system has limits of its own.
       if (options.maxStates === undefined && running === undefined && this.growth.isDue(reached.count)) {
         const endless = this.growth.probe(reached.count, (n) => this.pairsTo(n));
-        if (endless !== undefined) return this.result('incomplete', false, undefined, endless);
+        if (endless !== undefined) return this.result('incomplete', endless);
       }
       i += 1;
       this.expanded += 1;
@@ -167,8 +161,9 @@ class Exhaustive<S, A extends Tagged> {
     const { node: pair, number, kind } = entry;
     const isRepeat = kind !== 'first';
     const guards = isRepeat ? sides.program.guardCounts?.slice() : undefined;
-    this.from = entry;
-    if (!comparison.compare(pair)) {
+    const agrees = comparison.compare(pair);
+    for (const c of comparison.within) this.visit(c, c.index, entry);
+    if (!agrees) {
       // A corrupted state has no path.
       sides.purity.verify(pair);
       const found = divergenceAfter(sides, pair, this.pairsTo(number), comparison);
@@ -179,8 +174,6 @@ class Exhaustive<S, A extends Tagged> {
     for (const c of successors) {
       steps = (steps + stepHash(pair, c.label, c)) | 0;
       if (!isRepeat) tally.add(c);
-      // The comparison does not report stuttering steps.
-      if (c.label === STUTTER) this.visit(c, c.index);
     }
     if (!isRepeat) tally.transitions += comparison.transitions;
     if (guards !== undefined) sides.program.guardCounts?.set(guards);
@@ -200,16 +193,10 @@ class Exhaustive<S, A extends Tagged> {
     });
   }
 
-  private result(verdict: LockstepResult['verdict'], complete: boolean, divergence?: Divergence, message?: string): LockstepResult {
-    return this.tally.result({
-      verdict,
-      complete,
-      states: this.reached.states,
-      depth: this.levels.length,
-      levels: this.levels,
-      divergence,
-      message,
-    });
+  private result(verdict: LockstepResult['verdict'], message?: string): LockstepResult {
+    const { levels, reached } = this;
+    const complete = verdict === 'identical';
+    return this.tally.result({ verdict, complete, states: reached.states, depth: levels.length, levels, divergence: undefined, message });
   }
 
   /** Reconstructs the path to an entry by running the code along the recorded choices. */

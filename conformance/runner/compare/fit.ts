@@ -4,17 +4,20 @@
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { formatLoc, K_MODEL, K_STR, levelOfOperator, type Program } from '../../checker/index.ts';
-import { counted, getOrCompute, messageOf } from '../../support/index.ts';
+import { type ActionInstance, formatLoc, K_MODEL, K_STR, levelOfOperator, type Program } from '../../checker/index.ts';
+import { counted, getOrCompute, groupBy, messageOf } from '../../support/index.ts';
+import { callText } from '../report/action.ts';
 import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
 import { calledDefinitions } from './called.ts';
 import { entryOf } from './cast.ts';
-import { BindingError, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';
+import { BindingError, didYouMean, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';
 
 type Kind = 'string' | 'function' | 'array' | 'object';
 
+type Needed = Readonly<Record<string, readonly [Kind, about: string]>>;
+
 /** The required parts of a binding, in the order in which missing ones are reported. */
-const REQUIRED: Readonly<Record<string, readonly [Kind, about: string]>> = {
+const REQUIRED: Needed = {
   spec: ['string', 'the path of the specification'],
   models: ['array', 'the configurations of the specification'],
   code: ['function', 'the system as code'],
@@ -48,26 +51,21 @@ export function unreadParts(binding: object): readonly Misfit[] {
     .map((name) => ({ at: [name], text: `${name} is not part of a binding and has no effect${suggestion(name, known)}` }));
 }
 
-/** Validates the result of the binding's `code` function. */
-export function codeMisfits(code: unknown): readonly Misfit[] {
-  const steps = {
+const RESULTS: Readonly<Record<'code' | 'refinement', Needed>> = {
+  code: {
     init: ['function', 'the initial states'],
     actions: ['function', 'the actions to try in a state'],
     next: ['function', 'the state after an action'],
-  } as const;
-  return resultMisfits('code', code, steps);
-}
-
-/** Validates the result of the binding's `refinement` function. */
-export function refinementMisfits(refinement: unknown): readonly Misfit[] {
-  const tables = {
+  },
+  refinement: {
     variables: ['object', 'a function for each variable of the specification'],
     actions: ['object', 'a function for each action of the code'],
-  } as const;
-  return resultMisfits('refinement', refinement, tables);
-}
+  },
+};
 
-function resultMisfits(part: string, given: unknown, needed: Readonly<Record<string, readonly [Kind, string]>>): readonly Misfit[] {
+/** Validates the result of one of the binding's functions. */
+export function resultMisfits(part: 'code' | 'refinement', given: unknown): readonly Misfit[] {
+  const needed = RESULTS[part];
   if (typeof given === 'object' && given !== null) return partsMissing(`what ${part} returns`, asRecord(given), needed, [part]);
   const names = Object.keys(needed).join(', ');
   return [
@@ -75,20 +73,14 @@ function resultMisfits(part: string, given: unknown, needed: Readonly<Record<str
   ];
 }
 
-function partsMissing(
-  whole: string,
-  found: Readonly<Record<string, unknown>>,
-  needed: Readonly<Record<string, readonly [Kind, string]>>,
-  at: readonly string[],
-): readonly Misfit[] {
+function partsMissing(whole: string, found: Readonly<Record<string, unknown>>, needed: Needed, at: readonly string[]): readonly Misfit[] {
   const others = Object.keys(found).filter((name) => !Object.hasOwn(needed, name) && !OPTIONAL.includes(name));
   return Object.entries(needed).flatMap(([name, [kind, about]]): readonly Misfit[] => {
     const value = found[name];
     if (isOf(kind, value)) return [];
     if (value !== undefined) return [{ at: [...at, name], text: `${name} of ${whole} must be ${withArticle(kind)}: ${about}` }];
     const near = nearest(name, others);
-    const hint = near === undefined ? '' : `; did you mean ${near}?`;
-    return [{ at: near === undefined ? at : [...at, near], text: `${whole} has no ${name}: ${about}${hint}` }];
+    return [{ at: near === undefined ? at : [...at, near], text: `${whole} has no ${name}: ${about}${didYouMean(near)}` }];
   });
 }
 
@@ -103,6 +95,8 @@ function withArticle(kind: Kind): string {
 
 /** An error message lists at most this many values of a parameter. */
 const MAX_EXAMPLES = 5;
+/** Hints for the two kinds of values that bindings confuse. */
+const BUILDERS: Readonly<Record<number, string>> = { [K_MODEL]: ' (t.model)', [K_STR]: ' (t.str)' };
 
 /** Checks that the binding has exactly one function for each variable of the specification. */
 export function variableMisfits(program: Program, table: object): readonly Misfit[] {
@@ -133,11 +127,8 @@ export function helperMisfits({ model: { module } }: Program, table: object): re
   return Object.keys(table).flatMap((name) => {
     const found = module.lookup(name);
     if (found?.k === 'op') return levelOfOperator(found) < 2 ? [] : [say(name, 'that is an action and has no value in a state')];
-    const near = nearest(
-      name,
-      module.definitions.map((op) => op.name),
-    );
-    return [say(name, `the specification has no definition ${name}${near === undefined ? '' : `; did you mean ${near}?`}`)];
+    const names = module.definitions.map((op) => op.name);
+    return [say(name, `the specification has no definition ${name}${didYouMean(nearest(name, names))}`)];
   });
 }
 
@@ -152,28 +143,23 @@ export function miscalled({ model: { module } }: Program, name: string, { of }: 
 /** The names and parameters of the specification's actions, used to validate the steps that a binding returns. */
 class ActionNames {
   private readonly program: Program;
-  /** The parameter lists with which each action occurs. */
-  private readonly lists: Map<string, readonly string[][]> = new Map();
+  private readonly instances: ReadonlyMap<string, readonly [ActionInstance, ...ActionInstance[]]>;
   private readonly kinds: Map<string, ReadonlySet<number>> = new Map();
 
   constructor(program: Program) {
     this.program = program;
-    for (const { name, parameters } of program.instances) {
-      const own = parameters.map((p) => p.name);
-      const known = this.lists.get(name) ?? [];
-      if (!known.some((list) => list.join() === own.join())) this.lists.set(name, [...known, own]);
-    }
+    this.instances = groupBy(program.instances, ({ name }) => name);
   }
 
   get names(): readonly string[] {
-    return [...this.lists.keys()];
+    return [...this.instances.keys()];
   }
 
   /** Formats an action with its parameters and location: `Acquire(c) (FairLock.tla:11:1)`. */
   shown(name: string): string {
-    const [parameters = []] = this.lists.get(name) ?? [];
-    const loc = this.program.model.module.lookup(name)?.loc ?? this.program.instances.find((inst) => inst.name === name)?.loc;
-    return `${name}${parameters.length === 0 ? '' : `(${parameters.join(', ')})`}${loc === undefined ? '' : ` (${formatLoc(loc)})`}`;
+    const first = this.instances.get(name)?.[0];
+    const loc = this.program.model.module.lookup(name)?.loc ?? first?.loc;
+    return `${callText(name, first?.parameters.map((p) => p.name) ?? [])}${loc === undefined ? '' : ` (${formatLoc(loc)})`}`;
   }
 
   /**
@@ -181,11 +167,11 @@ class ActionNames {
    * still lacks it, the fault lies with the code.
    */
   wrong({ name, parameters }: SpecStep): string | undefined {
-    const lists = this.lists.get(name);
-    if (lists === undefined) return this.unknown(name);
-    const [list = []] = lists;
+    const instances = this.instances.get(name);
+    if (instances === undefined) return this.unknown(name);
+    const list = instances[0].parameters.map((p) => p.name);
     if (!Array.isArray(parameters)) return `the step ${name} needs a list of its parameters: [${list.join(', ')}]`;
-    if (!lists.some((l) => l.length === parameters.length)) return this.countError(name, list, parameters.length);
+    if (!instances.some((inst) => inst.parameters.length === parameters.length)) return this.countError(name, list, parameters.length);
     const found = parameters.map((value, i) => this.parameterError(name, i, value)).filter((text) => text !== undefined);
     return found.length === 0 ? undefined : `${found.join('; ')}; the action is ${this.shown(name)}`;
   }
@@ -215,11 +201,12 @@ class ActionNames {
 
   /** Returns the kinds of values (integer, string and so on) that a parameter of an action takes. */
   private kindsOf(name: string, i: number): ReadonlySet<number> {
-    const { instances, model } = this.program;
-    return getOrCompute(this.kinds, `${i} ${name}`, () => {
-      const values = instances.flatMap((inst) => (inst.name === name ? (inst.parameters[i]?.value ?? []) : []));
-      return new Set(values.map((v) => model.heap.kind(v)));
-    });
+    const { heap } = this.program.model;
+    return getOrCompute(this.kinds, `${i} ${name}`, () => new Set(this.argumentsOf(name, i).map(({ value }) => heap.kind(value))));
+  }
+
+  private argumentsOf(name: string, i: number): ActionInstance['parameters'] {
+    return this.instances.get(name)?.flatMap(({ parameters }) => parameters[i] ?? []) ?? [];
   }
 
   /** Returns an error message if a value has the wrong kind. A wrong value of the right kind is the code's fault, not the binding's. */
@@ -227,18 +214,15 @@ class ActionNames {
     const { heap } = this.program.model;
     // A fast path, because this runs for many steps and an action may have thousands of instances.
     if (typeof value === 'number' && this.kindsOf(name, i).has(heap.kind(value))) return undefined;
-    const instances = this.program.instances.filter((inst) => inst.name === name && inst.parameters.length > i);
-    const parameter = instances[0]?.parameters[i]?.name ?? '';
-    const values = [...new Set(instances.map((inst) => inst.parameters[i]?.value).filter((v) => v !== undefined))];
-    const example = `${values
-      .slice(0, MAX_EXAMPLES)
-      .map((v) => heap.toText(v))
-      .join(', ')}${values.length > MAX_EXAMPLES ? ', ...' : ''}`;
+    const all = this.argumentsOf(name, i);
+    const parameter = all[0]?.name ?? '';
+    const values = [...new Set(all.map((p) => p.value))];
+    const examples = values.slice(0, MAX_EXAMPLES).map((v) => heap.toText(v));
+    const example = `${examples.join(', ')}${values.length > MAX_EXAMPLES ? ', ...' : ''}`;
     if (typeof value !== 'number') return `${parameter} is ${plainText(value)}, not a value built with t, such as ${example}`;
-    const kind = heap.kind(value);
-    if (values.length === 0 || values.some((v) => heap.kind(v) === kind)) return undefined;
-    const wanted = values.map((v) => heap.kind(v));
-    const builder = wanted.every((k) => k === K_MODEL) ? ' (t.model)' : wanted.every((k) => k === K_STR) ? ' (t.str)' : '';
+    const [kind, ...otherKinds] = this.kindsOf(name, i);
+    if (kind === undefined) return undefined;
+    const builder = otherKinds.length === 0 ? (BUILDERS[kind] ?? '') : '';
     return `${parameter} is ${heap.toText(value)}, but should be one of ${example}${builder}`;
   }
 }

@@ -4,11 +4,13 @@
  * stopped merely for being large or slow.
  */
 
-import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, selectorText, TlaError } from '../../checker/index.ts';
+import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, orUndefined, selectorText } from '../../checker/index.ts';
+import { functionEntries } from '../../traces/index.ts';
+import { STUTTER } from './labels.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
-import { type CodeSuccessor, type Pair, type PairPath, pairA, pairB, type Sides, STUTTER } from './sides.ts';
+import { pairA, pairB } from './reached.ts';
+import type { CodeSuccessor, Pair, PairPath, Sides } from './sides.ts';
 
 /** The first probe happens at this many states. Later probes wait until the count has at least doubled. */
 const FIRST_PROBE = 1 << 12;
@@ -27,12 +29,10 @@ export class Growth<S, A extends Tagged> {
   private readonly check: PairCheck<S, A>;
   private next = FIRST_PROBE;
   private spent = 0;
-  /** The successors of the last compared pair that satisfy the constraints. */
-  private within: CodeSuccessor<S, A>[] = [];
 
   constructor(sides: Sides<S, A>) {
     this.sides = sides;
-    this.check = pairCheck(sides, (c) => this.within.push(c));
+    this.check = pairCheck(sides);
   }
 
   /** Returns true if it is time for another probe. */
@@ -76,18 +76,10 @@ export class Growth<S, A extends Tagged> {
 
   /** Takes the same step from another state. Returns undefined if either side refuses it or it violates a constraint. */
   private retake(from: Pair<S>, step: CodeSuccessor<S, A>): CodeSuccessor<S, A> | undefined {
-    this.within = [];
     this.spent += 1;
-    try {
-      // A divergence can be ignored here, because the search will find it by a shorter path.
-      if (!this.check.compare(from)) return undefined;
-    } catch (error) {
-      if (error instanceof TlaError) return undefined;
-      throw error;
-    }
-    const found = [...this.within, ...this.check.successors.filter((c) => c.label === STUTTER)].filter(
-      (c) => c.action.type === step.action.type,
-    );
+    // A divergence can be ignored here, because the search will find it by a shorter path.
+    if (orUndefined(() => this.check.compare(from)) !== true) return undefined;
+    const found = this.check.within.filter((c) => c.action.type === step.action.type);
     return found.find((c) => c.action === step.action) ?? found.find((c) => c.label === step.label) ?? found[0];
   }
 
@@ -101,7 +93,8 @@ export class Growth<S, A extends Tagged> {
     const name = growing(sizes).find((n) => all || isCollection(n));
     if (name === undefined && !all) return undefined;
     const taken = [...new Set(steps.map((s) => (s.label === STUTTER ? s.action.type : this.sides.labelText(s.label))))];
-    const how = `${name === undefined ? 'every state is new' : `${name} is ${seriesOf([...path.map(sizeOf), ...sizes], name)}`} as ${taken.join(', ')} ${taken.length === 1 ? 'is' : 'are'} taken repeatedly`;
+    const growth = name === undefined ? 'every state is new' : `${name} is ${seriesOf([...path.map(sizeOf), ...sizes], name)}`;
+    const how = `${growth} as ${taken.join(', ')} ${taken.length === 1 ? 'is' : 'are'} taken repeatedly`;
     if (onlyCodeGrows) return `the code has infinitely many states, although the specification's states repeat: ${how}`;
     return `the specification has infinitely many states: ${how}${name === undefined ? '' : `; to bound them, add Small == ${boundOn(name)} to the specification, and CONSTRAINT Small to the configuration`}`;
   }
@@ -147,8 +140,7 @@ function sizesOfCode(state: unknown): Sizes {
     else if (typeof x === 'string' || Array.isArray(x)) out.set(path === '' ? 'length' : `${path}.length`, x.length);
     else if (x instanceof Map || x instanceof Set) out.set(path === '' ? 'size' : `${path}.size`, x.size);
     else if (typeof x === 'object' && x !== null && depth < MAX_DEPTH)
-      for (const [name, value] of Object.entries(asRecord(x)).slice(0, MAX_ENTRIES))
-        visit(value, path === '' ? name : `${path}.${name}`, depth + 1);
+      for (const [name, value] of Object.entries(x).slice(0, MAX_ENTRIES)) visit(value, path === '' ? name : `${path}.${name}`, depth + 1);
   };
   visit(state, '', 0);
   return out;
@@ -162,13 +154,9 @@ function sizesOfSpec(heap: Heap, variables: readonly string[], values: readonly 
     if (kind === K_INT) out.set(text, Math.abs(heap.intVal(id)));
     else if (kind === K_SEQ) out.set(`Len(${text})`, heap.len(id));
     else if (kind === K_SET) out.set(`Cardinality(${text})`, heap.size(id));
-    else if ((kind === K_FN || kind === K_REC) && depth < MAX_DEPTH) {
-      const domain = heap.domain(id);
-      for (let i = 0; i < Math.min(heap.size(domain), MAX_ENTRIES); i++) {
-        const key = heap.elem(domain, i);
-        visit(heap.fnValue(id, i), text + selectorText(heap, key, kind === K_REC), depth + 1);
-      }
-    }
+    else if ((kind === K_FN || kind === K_REC) && depth < MAX_DEPTH)
+      for (const [key, value] of functionEntries(heap, id).slice(0, MAX_ENTRIES))
+        visit(value, text + selectorText(heap, key, kind === K_REC), depth + 1);
   };
   variables.forEach((name, i) => visit(values[i] ?? 0, name, 0));
   return out;
@@ -177,15 +165,8 @@ function sizesOfSpec(heap: Heap, variables: readonly string[], values: readonly 
 /** Returns the sizes that increase from each state to the next. Collections come first, because they are more informative. */
 function growing(states: readonly Sizes[]): readonly string[] {
   const [first, ...others] = states;
-  const names = [...(first?.keys() ?? [])].filter((name) => {
-    let before = first?.get(name) ?? 0;
-    return others.every((sizes) => {
-      const now = sizes.get(name) ?? 0;
-      const isMore = now > before;
-      before = now;
-      return isMore;
-    });
-  });
+  const grows = (name: string): boolean => others.every((sizes, i) => (sizes.get(name) ?? 0) > (states[i]?.get(name) ?? 0));
+  const names = [...(first?.keys() ?? [])].filter(grows);
   return names.sort((a, b) => Number(isCollection(b)) - Number(isCollection(a)));
 }
 

@@ -4,7 +4,7 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { initUpTo, type Program, TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { isNotWritten } from './binding.ts';
-import { StateCollector } from './collector.ts';
+import { StateCollector, stateKey } from './collector.ts';
 import type { Divergence } from './result.ts';
 import type { Pair, Sides } from './sides.ts';
 
@@ -27,7 +27,7 @@ type States = ReadonlyMap<string, readonly number[]>;
 
 function specStates(program: Program, limit: number): { readonly found: States; readonly hasMore: boolean } {
   const found = new Map<string, readonly number[]>();
-  const collector = new StateCollector(program, ({ fpA, fpB, values }) => found.set(`${fpA},${fpB}`, values));
+  const collector = new StateCollector(program, (state) => found.set(stateKey(state), state.values));
   return { found, hasMore: initUpTo(program, limit, collector) };
 }
 
@@ -47,7 +47,7 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: States): Initial<
   if (first !== undefined) sides.tryVariables(first, false);
   for (const state of states) {
     const pair = sides.pair(state);
-    const key = `${pair.fpA},${pair.fpB}`;
+    const key = stateKey(pair);
     if (!spec.has(key)) {
       const message = `the code has an initial state that the specification lacks${sides.tryVariables(state, true)}`;
       return { divergence: { ...NOTHING, message, spec: [...spec.values()], code: [pair.values], codeState: state } };

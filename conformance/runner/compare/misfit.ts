@@ -1,5 +1,6 @@
 /** Errors in a binding, as opposed to bugs in the code. All of a binding's errors are reported together. */
 import { TlaError } from '../../checker/index.ts';
+import { attempt } from '../../support/index.ts';
 
 /** One way in which a binding does not fit its specification. */
 export interface Misfit {
@@ -46,9 +47,17 @@ function misfitLine(misfit: Misfit, locate: Locate): string {
 
 /** Returns `; did you mean Acquire?` if one of the names is similar, and otherwise lists all the names. */
 export function suggestion(name: string, names: readonly string[]): string {
-  const near = nearest(name, names);
-  if (near !== undefined) return `; did you mean ${near}?`;
-  return names.length === 0 ? '' : `; there ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`;
+  const all = names.length === 0 ? '' : `; there ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`;
+  return didYouMean(nearest(name, names)) || all;
+}
+
+export function didYouMean(near: string | undefined): string {
+  return near === undefined ? '' : `; did you mean ${near}?`;
+}
+
+/** Formats a scalar, so that a string cannot be mistaken for a number. */
+export function quoted(value: unknown): string {
+  return typeof value === 'string' ? JSON.stringify(value) : String(value);
 }
 
 /** Returns the most similar name, or undefined if none is similar enough. */
@@ -90,11 +99,8 @@ interface Missing {
  */
 export function misread<T>(f: (x: T) => unknown, x: T): string {
   const missing: Missing[] = [];
-  try {
-    f(typeof x === 'object' && x !== null ? watched(x, '', missing) : x);
-  } catch {
-    // The caller already knows that `f` fails. Only the reads before the failure matter here.
-  }
+  // The caller already knows that `f` fails. Only the reads before the failure matter here.
+  attempt(() => f(typeof x === 'object' && x !== null ? watched(x, '', missing) : x));
   const last = missing.at(-1);
   return last === undefined
     ? ''

@@ -1,9 +1,10 @@
 /** Finds steps that the binding lists as `owed` and that the specification can still take after the code's action. */
 import { none, type Tagged } from '../../../src/core/index.ts';
 import type { OwedStep } from './binding.ts';
-import { isSameState } from './collector.ts';
+import { isSameState, type SpecState } from './collector.ts';
+import type { StepLabel } from './labels.ts';
 import { Recent } from './recent.ts';
-import type { LeftOut, Pair, Sides, SpecState, StepLabel } from './sides.ts';
+import type { LeftOut, Pair, Sides } from './sides.ts';
 
 /** Returns the states that the specification reaches by the steps with this label. */
 type After = (from: SpecState, label: number) => readonly SpecState[];

@@ -5,49 +5,75 @@
 
 import { none, type Tagged } from '../../../src/core/index.ts';
 import { type Sink, usageError } from '../../checker/index.ts';
-import { messageOf } from '../../support/index.ts';
-import { evaluate, isSameState, StateCollector } from './collector.ts';
+import { messageOf, uniqueBy } from '../../support/index.ts';
+import { evaluate, isSameState, type SpecState, StateCollector, stateKey } from './collector.ts';
+import { STUTTER } from './labels.ts';
 import { OwedSteps } from './owed.ts';
-import { type CodeSuccessor, type Mismatch, type Pair, type Sides, type SpecState, STUTTER } from './sides.ts';
-
-/** Called for each confirmed step that satisfies the model's constraints. It is not called for stuttering steps. */
-type OnMatch<S, A> = (c: CodeSuccessor<S, A>) => void;
+import type { CodeSuccessor, Mismatch, Pair, Sides } from './sides.ts';
 
 /** Returns true if the search has reached this pair before, so that it satisfies the state constraints. */
 type IsKnown<S> = (pair: Pair<S>) => boolean;
 
 /** Checks one pair at a time. There is an implementation for each relation. */
-export interface PairCheck<S, A> {
+export abstract class PairCheck<S, A extends Tagged> {
   /** The code's successors of the last pair. */
-  readonly successors: readonly CodeSuccessor<S, A>[];
+  successors: CodeSuccessor<S, A>[] = [];
+  /** The successors that are confirmed and satisfy the model's constraints. Stuttering steps come last. */
+  within: CodeSuccessor<S, A>[] = [];
   /** The mismatches at the last pair. */
-  readonly mismatches: readonly Mismatch<S, A>[];
+  mismatches: Mismatch<S, A>[] = [];
   /** The number of confirmed steps from the last pair. */
-  readonly transitions: number;
+  transitions = 0;
+  protected readonly sides: Sides<S, A>;
+
+  constructor(sides: Sides<S, A>) {
+    this.sides = sides;
+  }
+
   /** Checks a pair and returns true if the sides agree. @throws TlaError if the specification cannot be evaluated */
-  compare(pair: Pair<S>): boolean;
+  compare(pair: Pair<S>): boolean {
+    this.successors = [];
+    this.within = [];
+    this.mismatches = [];
+    this.transitions = 0;
+    const refused: A[] = [];
+    this.sides.codeSuccessors(pair, this.successors, this.mismatches, refused);
+    this.match(pair, refused);
+    this.mismatches.push(...brokenRules(this.sides, pair, this.successors, refused));
+    if (this.mismatches.length > 0) return false;
+    for (const c of this.successors) if (c.label === STUTTER) this.within.push(c);
+    return true;
+  }
+
+  /** Compares the code's successors and refusals with the specification. */
+  protected abstract match(pair: Pair<S>, refused: readonly A[]): void;
+
+  /** Reports the steps of a live system that match a label, but only with other arguments than those of the action. */
+  protected checkArguments(from: Pair<S>): void {
+    const { running } = this.sides;
+    if (running === undefined) return;
+    for (const successor of this.successors) {
+      if (!successor.matched || running.allowed?.(from.state, successor.action) === undefined) continue;
+      successor.matched = false;
+      this.mismatches.push({ kind: 'code-only', successor });
+    }
+  }
 }
 
 /** Checks the relation `identical`: both sides must have the same successors, with the same labels. */
-class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
+class Comparison<S, A extends Tagged> extends PairCheck<S, A> implements Sink {
   /** The program sets this to the action instance that it is evaluating. */
   action = -1;
   /** Action properties are left to the model checker. */
   readonly steps = false;
-  successors: CodeSuccessor<S, A>[] = [];
-  mismatches: Mismatch<S, A>[] = [];
-  transitions = 0;
-  private readonly sides: Sides<S, A>;
-  private readonly onMatch: OnMatch<S, A> | undefined;
   private readonly constrained: boolean;
   private readonly isKnown: IsKnown<S> | undefined;
   /** `found` is true if the code takes the offered step. `pending` has its matches, until `take` has checked the constraints. */
   private found = false;
   private pending: CodeSuccessor<S, A>[] = [];
 
-  constructor(sides: Sides<S, A>, onMatch?: OnMatch<S, A>, isKnown?: IsKnown<S>) {
-    this.sides = sides;
-    this.onMatch = onMatch;
+  constructor(sides: Sides<S, A>, isKnown?: IsKnown<S>) {
+    super(sides);
     this.constrained = sides.constraints.length > 0;
     // An action constraint depends on the step, so it is evaluated for known pairs too.
     this.isKnown = sides.program.actionConstraints.length === 0 ? isKnown : undefined;
@@ -63,7 +89,7 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
       if (c.matched) continue;
       c.matched = true;
       this.transitions += 1;
-      if (!this.constrained || this.isKnown?.(c) === true) this.onMatch?.(c);
+      if (!this.constrained || this.isKnown?.(c) === true) this.within.push(c);
       else this.pending.push(c);
     }
     // The full next state is needed only to report a mismatch or to evaluate constraints.
@@ -72,29 +98,23 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
 
   take(): void {
     if (!this.found) this.mismatches.push({ kind: 'spec-only', instance: this.action, values: this.sides.program.readT() });
-    else if (this.sides.constraints.every((c) => c.holds())) for (const c of this.pending) this.onMatch?.(c);
+    else if (this.sides.constraints.every((c) => c.holds())) for (const c of this.pending) this.within.push(c);
     this.pending = [];
   }
 
-  compare(pair: Pair<S>): boolean {
+  protected match(pair: Pair<S>): void {
     const { sides } = this;
     const { program } = sides;
-    this.successors = [];
-    this.mismatches = [];
-    this.transitions = 0;
-    const refused: A[] = [];
-    sides.codeSuccessors(pair, this.successors, this.mismatches, refused);
     sides.load(pair);
     program.setSink(this);
     evaluate(program, () => program.next());
     for (const c of this.successors) {
       if (c.label === STUTTER) {
-        if (c.fpA !== pair.fpA || c.fpB !== pair.fpB) this.mismatches.push({ kind: 'not-a-stutter', successor: c });
+        if (!isSameState(c, pair)) this.mismatches.push({ kind: 'not-a-stutter', successor: c });
       } else if (!c.matched) this.mismatches.push({ kind: 'code-only', successor: c });
     }
     if (sides.running !== undefined) this.mismatches = this.mismatches.filter((m) => !this.isChoice(pair, m));
-    this.mismatches.push(...wrongArguments(sides, pair, this.successors), ...brokenRules(sides, pair, this.successors, refused));
-    return this.mismatches.length === 0;
+    this.checkArguments(pair);
   }
 
   /** A live system may take another result of the same step. It may also skip a step that changes nothing, which looks like a refusal. */
@@ -109,18 +129,6 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
   }
 }
 
-/** Finds the steps of a live system that match a label, but only with other arguments than those of the action. */
-function wrongArguments<S, A extends Tagged>(
-  { running }: Sides<S, A>,
-  from: Pair<S>,
-  successors: readonly CodeSuccessor<S, A>[],
-): readonly Mismatch<S, A>[] {
-  if (running === undefined) return none();
-  const wrong = successors.filter((c) => c.matched && running.allowed?.(from.state, c.action) !== undefined);
-  for (const c of wrong) c.matched = false;
-  return wrong.map((successor) => ({ kind: 'code-only', successor }));
-}
-
 /** The check fails with an error if one step of a sequence leads to more states than this. */
 const MAX_REACHED = 10_000;
 
@@ -128,12 +136,7 @@ const MAX_REACHED = 10_000;
  * Checks the relation `refines`. For each step of the code, the specification must be able to take the steps that the binding names,
  * in order, and reach the same state. Steps that only the specification takes are allowed unless they are `owed`.
  */
-class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
-  successors: CodeSuccessor<S, A>[] = [];
-  mismatches: Mismatch<S, A>[] = [];
-  transitions = 0;
-  private readonly sides: Sides<S, A>;
-  private readonly onMatch: OnMatch<S, A> | undefined;
+class RefinementCheck<S, A extends Tagged> extends PairCheck<S, A> {
   private readonly collector: StateCollector;
   /** The states that the collector has received. The array is allocated lazily, because most steps are disabled. */
   private found: SpecState[] | undefined;
@@ -142,9 +145,8 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
   /** The program's current state, tracked to avoid loading it again. */
   private loaded: SpecState | undefined;
 
-  constructor(sides: Sides<S, A>, onMatch?: OnMatch<S, A>) {
-    this.sides = sides;
-    this.onMatch = onMatch;
+  constructor(sides: Sides<S, A>) {
+    super(sides);
     this.collector = new StateCollector(sides.program, (state) => {
       this.found ??= [];
       this.found.push(state);
@@ -152,22 +154,15 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
     this.owedSteps = new OwedSteps(sides, (from, label) => this.after(from, label, from));
   }
 
-  compare(pair: Pair<S>): boolean {
+  protected match(pair: Pair<S>, refused: readonly A[]): void {
     const { sides } = this;
-    this.successors = [];
-    this.mismatches = [];
-    this.transitions = 0;
-    const refused: A[] = [];
-    sides.codeSuccessors(pair, this.successors, this.mismatches, refused);
     // Other code may have used the program since the last call.
     this.loaded = undefined;
     sides.program.setSink(this.collector);
     for (const c of this.successors) this.checkClaim(pair, c);
-    this.mismatches.push(...wrongArguments(sides, pair, this.successors));
+    this.checkArguments(pair);
     if (sides.refinement.owed !== undefined) this.checkOwed(pair, refused);
-    this.mismatches.push(...brokenRules(sides, pair, this.successors, refused));
-    for (const c of this.successors) if (c.matched && c.label !== STUTTER && this.satisfiesConstraints(pair, c)) this.onMatch?.(c);
-    return this.mismatches.length === 0;
+    for (const c of this.successors) if (c.matched && c.label !== STUTTER && this.satisfiesConstraints(pair, c)) this.within.push(c);
   }
 
   /** Looks for required steps that the code skipped, in the actions that it took and the actions that it refused. */
@@ -199,7 +194,8 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
 
   private afterAny(states: readonly SpecState[], label: number, expected: SpecState): readonly SpecState[] {
     const only = states.length === 1 ? states[0] : undefined;
-    return distinct(only === undefined ? states.flatMap((from) => this.after(from, label, expected)) : this.after(only, label, expected));
+    const all = only === undefined ? states.flatMap((from) => this.after(from, label, expected)) : this.after(only, label, expected);
+    return uniqueBy(all, stateKey);
   }
 
   /** Returns the states that the specification reaches by the steps with this label. Results are cached. */
@@ -244,10 +240,6 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
     }
     return facts.satisfiesConstraints;
   }
-}
-
-function distinct(states: readonly SpecState[]): readonly SpecState[] {
-  return states.length < 2 ? states : [...new Map(states.map((s) => [`${s.fpA},${s.fpB}`, s])).values()];
 }
 
 /** The number of cached states. A search mostly revisits the states of the previous level. */
@@ -334,6 +326,6 @@ function complaint<S, A>(holds: (a: A, to: S, from: S) => boolean, action: A, to
 }
 
 /** Creates the check for the binding's relation. */
-export function pairCheck<S, A extends Tagged>(sides: Sides<S, A>, onMatch?: OnMatch<S, A>, isKnown?: IsKnown<S>): PairCheck<S, A> {
-  return sides.relation === 'identical' ? new Comparison(sides, onMatch, isKnown) : new RefinementCheck(sides, onMatch);
+export function pairCheck<S, A extends Tagged>(sides: Sides<S, A>, isKnown?: IsKnown<S>): PairCheck<S, A> {
+  return sides.relation === 'identical' ? new Comparison(sides, isKnown) : new RefinementCheck(sides);
 }

@@ -3,6 +3,7 @@
  * share their parts, so one change in place corrupts other states, and correct code would be blamed for the result.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
+import { attempt } from '../../support/index.ts';
 import type { CodeHash, CodeKey } from './code-hash.ts';
 import { BindingError } from './misfit.ts';
 
@@ -73,11 +74,8 @@ export class Purity<S, A extends Tagged> {
     this.isStrict = true;
     // One action may have undone the change of another, so each is repeated and checked.
     for (const action of this.code.actions(from.state)) {
-      try {
-        this.code.next(from.state, action);
-      } catch {
-        // The divergence reports the exception.
-      }
+      // The divergence reports any exception.
+      attempt(() => this.code.next(from.state, action));
       this.check(from);
     }
   }

@@ -4,7 +4,7 @@
  */
 import { Random, Visited } from '../../checker/index.ts';
 import { type CodeKey, mix } from './code-hash.ts';
-import type { SpecState } from './sides.ts';
+import type { SpecState } from './collector.ts';
 
 /** A pair, or a state of the specification alone. */
 export type Keyed = SpecState & Partial<CodeKey> & { readonly state?: unknown };
@@ -114,13 +114,13 @@ export class Reached<N extends Keyed> {
 
   /** Returns the number of the first entry with this key, or -1. */
   find(node: N): number {
-    return this.visited.find(keyA(node), keyB(node));
+    return this.visited.find(pairA(node), pairB(node));
   }
 
   /** Records a state with a new key, and returns its number. @param isQueued false if the state is not to be expanded */
   add(node: N, from: Entry<N> | undefined, choice: number, isQueued: boolean = true): number {
     const entry: Entry<N> = { node, kind: 'first', like: this.count, parent: from?.number ?? -1, choice, number: -1 };
-    this.record(entry, keyA(node), keyB(node));
+    this.record(entry, pairA(node), pairB(node));
     this.states += 1;
     if (isQueued) this.queue.push(entry);
     return entry.number;
@@ -161,7 +161,8 @@ export class Reached<N extends Keyed> {
     this.found.copies += copies.length;
     left.copies = Math.max(0, left.copies - copies.length);
     left.levels = queue.length > 0 ? this.lastLevels : left.levels - 1;
-    const wanted = queue.length > 0 ? left.copies / 8 + queue.length / STATES_PER_COPY : left.levels > 0 ? LAST_COPIES : 0;
+    const atEnd = left.levels > 0 ? LAST_COPIES : 0;
+    const wanted = queue.length > 0 ? left.copies / 8 + queue.length / STATES_PER_COPY : atEnd;
     this.copiesPerSample = Math.ceil(wanted / 2);
     this.copies = [new Reservoir(), new Reservoir()];
     this.queue = [];
@@ -240,24 +241,30 @@ export class Reached<N extends Keyed> {
 
 /** Hashes a step by its label and the key of its target. A step that changes no data counts as a refusal. */
 export function stepHash(from: Keyed, label: number, to: Keyed): number {
-  const [a, b] = [keyA(to), keyB(to)];
-  return a === keyA(from) && b === keyB(from) ? 0 : mix(a + label, b);
+  const [a, b] = [pairA(to), pairB(to)];
+  return a === pairA(from) && b === pairB(from) ? 0 : mix(a + label, b);
 }
 
-function keyA({ fpA, keyA = 0 }: Keyed): number {
+/** The first half of a pair's fingerprint. It covers both sides, because different code states may map to one specification state. */
+export function pairA({ fpA, keyA = 0 }: Keyed): number {
   return (fpA + keyA) | 0;
 }
 
-function keyB({ fpB, keyB = 0 }: Keyed): number {
+export function pairB({ fpB, keyB = 0 }: Keyed): number {
   return (fpB + keyB) | 0;
 }
 
+/** A string that two pairs share only if they have the same key and the same form. */
+export function pairKey(pair: Keyed): string {
+  return `${pairA(pair)},${pairB(pair)},${pair.formA},${pair.formB}`;
+}
+
 function formA(node: Keyed): number {
-  return mix(keyA(node), node.formA ?? 0);
+  return mix(pairA(node), node.formA ?? 0);
 }
 
 function formB(node: Keyed): number {
-  return mix(keyB(node), node.formB ?? 0);
+  return mix(pairB(node), node.formB ?? 0);
 }
 
 const FORM = 'the order of sets, maps and object keys';

@@ -3,8 +3,9 @@ import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
 import type { UntakenChoice } from './choices.ts';
+import { type Label, STUTTER } from './labels.ts';
 import type { Sameness } from './reached.ts';
-import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';
+import type { CodeSuccessor, Mismatch, Sides } from './sides.ts';
 
 /** One state of a path. The values are ids in the model's heap. */
 export interface PathStep {
@@ -180,7 +181,7 @@ type Ending = Omit<LockstepResult, 'transitions' | 'actions' | 'sequences' | 'on
 /** Counts the steps of a check. */
 export class Tally<S, A extends Tagged> {
   /** The number of steps that were not stuttering steps. */
-  steps = 0;
+  private steps = 0;
   /** The number of steps that were compared. */
   transitions = 0;
   /** The time since the check started. */
@@ -197,11 +198,17 @@ export class Tally<S, A extends Tagged> {
 
   add(c: CodeSuccessor<S, A>): void {
     if (c.label !== STUTTER) this.steps += 1;
-    if (this.sides.relation === 'refines') {
-      this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
-      this.byClaim.set(c.claim, (this.byClaim.get(c.claim) ?? 0) + 1);
-    } else if (c.label === STUTTER) this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
+    const refines = this.sides.relation === 'refines';
+    if (refines) this.byClaim.set(c.claim, (this.byClaim.get(c.claim) ?? 0) + 1);
+    if (refines || c.label === STUTTER) this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
     else this.byLabel[c.label] = (this.byLabel[c.label] ?? 0) + 1;
+  }
+
+  /** The reason why a check that has found no difference does not pass, if there is one. */
+  shortfall(): string | undefined {
+    if (this.steps === 0) return 'no step was compared';
+    const { unwritten } = this.sides;
+    return unwritten.size > 0 ? `not written yet: ${[...unwritten].join(', ')}` : undefined;
   }
 
   /** Adds the counts and the elapsed time to a result. */

@@ -1,6 +1,5 @@
 /** Builds sets faster than the heap alone, because a binding converts many sets of nearly the same messages. */
-import { type Heap, TlaError } from '../../checker/index.ts';
-import { pushed, setOf } from '../../traces/index.ts';
+import { type Heap, pushed, setOf, TlaError } from '../../checker/index.ts';
 
 /** The cache has 2^ORDER_BITS entries of three words: two values, and the result of comparing them. */
 const ORDER_BITS = 14;

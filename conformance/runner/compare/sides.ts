@@ -2,7 +2,6 @@
 
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import {
-  type ActionLabel,
   Analysis,
   decisiveVariables,
   LayoutMismatch,
@@ -12,38 +11,24 @@ import {
   TlaError,
   usageError,
 } from '../../checker/index.ts';
-import { oneLine, truncate } from '../../support/index.ts';
-import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
+import { getOrCompute, once, oneLine, truncate } from '../../support/index.ts';
+import { callText } from '../report/action.ts';
+import { Abstractions, type PartCombiner, type PartValue } from './abstraction.ts';
 import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';
 import { entryOf, type TlaValue } from './cast.ts';
 import { Choices } from './choices.ts';
 import { CodeHash, type CodeKey } from './code-hash.ts';
+import type { SpecState } from './collector.ts';
 import { Duplicates } from './duplicates.ts';
-import { Claims, codeMisfits, helperMisfits, miscalled, refinementMisfits, variableMisfits } from './fit.ts';
+import { Claims, helperMisfits, miscalled, resultMisfits, variableMisfits } from './fit.ts';
+import { CACHED_LISTS, type Label, Labels, NO_SUCH_STEP, STUTTER, type StepLabel, stepKey } from './labels.ts';
 import { BindingError, type Misfit } from './misfit.ts';
 import { Purity } from './purity.ts';
 import { Recent } from './recent.ts';
 import { constantReader, createTla } from './tla.ts';
 
-/** The number of step lists and parameter lists whose labels are cached. */
-const CACHE_SIZE = 1 << 14;
-
 /** An action's fields are truncated to this many characters. */
 const FIELD_LENGTH = 60;
-
-/** The label of a stuttering step: a step of the code that is bound to no step of the specification. */
-export const STUTTER = -1;
-/** The label of a step that does not exist in the specification. */
-export const NO_SUCH_STEP = -2;
-/** The label of a step of the code that is bound to several steps of the specification. */
-export const COMPOSITE = -3;
-
-/** Values of the spec's variables, and their fingerprint. */
-export interface SpecState {
-  readonly values: readonly number[];
-  readonly fpA: number;
-  readonly fpB: number;
-}
 
 /** A state of the code together with the corresponding state of the specification, and the fingerprints of both. */
 export class Pair<S> implements SpecState, CodeKey {
@@ -55,9 +40,9 @@ export class Pair<S> implements SpecState, CodeKey {
   readonly keyB: number;
   readonly formA: number;
   readonly formB: number;
-  private readonly of: Parts;
+  private readonly of: PartCombiner;
 
-  constructor(of: Parts, state: S, parts: readonly PartValue[], { keyA, keyB, formA, formB }: CodeKey) {
+  constructor(of: PartCombiner, state: S, parts: readonly PartValue[], { keyA, keyB, formA, formB }: CodeKey) {
     this.of = of;
     this.state = state;
     this.parts = parts;
@@ -86,7 +71,7 @@ export class CodeSuccessor<S, A> extends Pair<S> {
   /** Set once the specification has taken the same step to the same state. */
   matched = false;
 
-  constructor(of: Parts, action: A, claim: Label, state: S, parts: readonly PartValue[], key: CodeKey, index: number) {
+  constructor(of: PartCombiner, action: A, claim: Label, state: S, parts: readonly PartValue[], key: CodeKey, index: number) {
     super(of, state, parts, key);
     this.action = action;
     this.claim = claim;
@@ -117,6 +102,12 @@ export type Mismatch<S, A> =
   | { readonly kind: 'broken'; readonly action: A; readonly rule: string; readonly text: string; readonly to: Pair<S> }
   | { readonly kind: 'code-failed'; readonly action: A; readonly error: unknown };
 
+/** The code's action that caused a mismatch. There is none if only the specification takes a step. */
+export function actionOf<S, A>(m: Mismatch<S, A>): A | undefined {
+  if (m.kind === 'spec-only') return undefined;
+  return 'action' in m ? m.action : m.successor.action;
+}
+
 /** The code skipped a step that the binding lists as `owed`. */
 export interface LeftOut<S, A> {
   readonly kind: 'left-out';
@@ -131,22 +122,6 @@ export interface LeftOut<S, A> {
   readonly leads: readonly SpecState[];
 }
 
-/** The steps of the specification that an action of the code is bound to. */
-export interface Label {
-  readonly label: number;
-  /** The steps as text, separated by semicolons. */
-  readonly text: string;
-  readonly steps: readonly StepLabel[];
-}
-
-/** One of the steps that an action of the code is bound to. */
-export interface StepLabel {
-  /** A label of the spec, or NO_SUCH_STEP. */
-  readonly label: number;
-  readonly name: string;
-  readonly text: string;
-}
-
 /** A value from the code does not fit the layout. The next attempt must compare that value, which impure code may not produce again. */
 export class UnfitValue extends LayoutMismatch {
   readonly value: TlaValue | undefined;
@@ -157,17 +132,13 @@ export class UnfitValue extends LayoutMismatch {
   }
 }
 
-export class Sides<S, A extends Tagged> {
-  readonly program: Program;
+/** The public members are part of the package's interface, because `OnPair` receives this object. */
+export class Sides<S, A extends Tagged> extends Labels {
   readonly code: CodeModel<S, A>;
   /** The model's state constraints and action constraints. */
   readonly constraints: readonly Predicate[];
   /** The variables of the spec, in its order. */
   readonly variables: readonly string[];
-  /** The label of each action instance of the specification. Instances with the same name and parameters share a label. */
-  readonly labelOfInstance: readonly number[];
-  /** The first instance with each label. */
-  readonly instanceOfLabel: readonly number[];
   /** Set if the code is a live system. */
   readonly running: Running<S, A> | undefined;
   readonly choices: Choices | undefined;
@@ -175,62 +146,42 @@ export class Sides<S, A extends Tagged> {
   /** The types of the actions that have called `notWritten`. */
   readonly unwritten: Set<string> = new Set();
   readonly purity: Purity<S, A>;
-  private readonly newCode: () => CodeModel<S, A>;
-  private readonly instancesOfLabel: readonly (readonly number[])[];
   readonly refinement: Refinement<S, A, string>;
   private readonly abstractions: Abstractions<S>;
-  private readonly labels: Map<string, number> = new Map();
   private readonly stepOf: WeakMap<A, Label> = new WeakMap();
-  private readonly claims: Map<string, Label> = new Map();
-  /** Caches labels by the identity of the step list, because a binding may return the same list many times. */
-  private readonly labelOfList: Recent<Label> = new Recent(CACHE_SIZE);
   private readonly owedLabels: Map<string, StepLabel> = new Map();
   /** Caches the labels of owed steps by the identity of their parameter list. */
-  private readonly owedOf: Recent<StepLabel> = new Recent(CACHE_SIZE);
+  private readonly owedOf: Recent<StepLabel> = new Recent(CACHED_LISTS);
   private readonly deciders: Map<number, number | undefined> = new Map();
-  private analysis: Analysis | undefined;
+  private readonly analysis: () => Analysis = once(() => new Analysis(this.program.model));
   /** The labels seen so far for each type of action. */
   private readonly labelsOfType: Map<string, Set<number>>;
   readonly hash: CodeHash = new CodeHash();
-  private readonly title: string;
+  private readonly binding: Binding<S, A>;
   private readonly bound: Claims<S, A>;
 
   /** @throws BindingError if the binding is malformed or does not define exactly the specification's variables */
   constructor(program: Program, binding: Binding<S, A>) {
+    super(program);
     const { model } = program;
-    this.program = program;
-    this.title = titleOf(binding);
+    this.binding = binding;
     this.constraints = [...program.constraints, ...program.actionConstraints];
     const constant = constantReader(model);
     this.running = binding.start?.(program);
     this.choices = this.running && new Choices(program);
-    this.newCode = () => this.running?.code ?? binding.code(constant);
-    this.code = this.newCode();
+    this.code = this.running?.code ?? binding.code(constant);
     const duplicates = new Duplicates<S>();
     const tla = createTla(model.heap, (extra) => duplicates.isFault(extra));
     this.refinement = this.running?.refinement ?? binding.refinement(tla, constant);
     this.variables = model.module.variables.map((v) => v.name);
-    const missing = [...codeMisfits(this.code), ...refinementMisfits(this.refinement)];
-    if (missing.length > 0) throw new BindingError(this.title, missing);
-    this.purity = new Purity(this.title, this.code, this.hash);
+    const missing = [...resultMisfits('code', this.code), ...resultMisfits('refinement', this.refinement)];
+    if (missing.length > 0) throw new BindingError(titleOf(this.binding), missing);
+    this.purity = new Purity(titleOf(this.binding), this.code, this.hash);
     this.bound = new Claims(program, this.refinement.actions, binding.refinement);
     this.throwIfAny([...variableMisfits(program, this.refinement.variables), ...helperMisfits(program, this.refinement.helpers ?? {})]);
     this.abstractions = new Abstractions(program, this.refinement.variables, duplicates);
     this.relation = binding.relation ?? 'identical';
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
-    const instancesOfLabel: number[][] = [];
-    this.labelOfInstance = program.instances.map((inst, i) => {
-      const key = stepKey({ name: inst.name, parameters: inst.parameters.map((p) => p.value) });
-      const known = this.labels.get(key);
-      if (known !== undefined) {
-        instancesOfLabel[known]?.push(i);
-        return known;
-      }
-      this.labels.set(key, instancesOfLabel.length);
-      return instancesOfLabel.push([i]) - 1;
-    });
-    this.instanceOfLabel = instancesOfLabel.map(([first = -1]) => first);
-    this.instancesOfLabel = instancesOfLabel;
   }
 
   /** The types of the code's actions. A live system may add more during the search. */
@@ -240,7 +191,7 @@ export class Sides<S, A extends Tagged> {
 
   /** Throws if there are misfits. The error also lists the binding's other likely mistakes. @throws BindingError */
   private throwIfAny(misfits: readonly Misfit[]): void {
-    if (misfits.length > 0) throw new BindingError(this.title, [...misfits, ...this.doubts()]);
+    if (misfits.length > 0) throw new BindingError(titleOf(this.binding), [...misfits, ...this.doubts()]);
   }
 
   /** Returns likely mistakes in the binding's actions and helpers. They are harmless until one side takes the action. */
@@ -282,10 +233,7 @@ export class Sides<S, A extends Tagged> {
     // A live system has no table of its own that could be wrong.
     if (this.running !== undefined) return;
     this.purity.verify(from);
-    const actions = [
-      ...successors.map((c) => c.action),
-      ...mismatches.flatMap((m) => ('successor' in m ? [m.successor.action] : 'action' in m ? [m.action] : [])),
-    ];
+    const actions = [...successors.map((c) => c.action), ...mismatches.flatMap((m) => actionOf(m) ?? [])];
     this.throwIfAny([
       ...actions.flatMap((action) => bound.wrong(action, from.state)),
       ...mismatches.flatMap((m) => (m.kind === 'spec-only' ? bound.unbound(program.instances[m.instance]?.name ?? '') : [])),
@@ -332,7 +280,7 @@ export class Sides<S, A extends Tagged> {
       throw usageError(
         `The action ${action.type} is bound to ${steps.length} steps of the specification; more than one needs relation: 'refines' in the binding`,
       );
-    const label = this.labelOfList.get(steps) ?? this.labelOfSteps(steps);
+    const label = this.labelOfSteps(steps);
     // An entry without the parameter `from` cannot depend on the state, so its result is cached.
     if (entry.length < 2) this.stepOf.set(action, label);
     this.labelsOfType.get(action.type)?.add(label.label);
@@ -351,33 +299,13 @@ export class Sides<S, A extends Tagged> {
     return undefined;
   }
 
-  /** Returns the label of a sequence of steps. Equal sequences get the same object. */
-  private labelOfSteps(steps: readonly SpecStep[]): Label {
-    const key = steps.map(stepKey).join(' ');
-    let label = this.claims.get(key);
-    if (label === undefined) {
-      const found = steps.map(
-        (step): StepLabel => ({ label: this.labels.get(stepKey(step)) ?? NO_SUCH_STEP, name: step.name, text: this.stepText(step) }),
-      );
-      const [first, ...others] = found;
-      label = {
-        // An unknown step within a sequence is detected later, when the sequence is checked.
-        label: first === undefined ? STUTTER : others.length > 0 ? COMPOSITE : first.label,
-        text: found.map((s) => s.text).join('; '),
-        steps: found,
-      };
-      this.claims.set(key, label);
-    }
-    this.labelOfList.set(steps, label);
-    return label;
-  }
-
   /**
    * Returns the code's actions with this label, enabled or not. It uses a fresh model, because a model that has already run may omit
    * actions that it knows to be disabled.
    */
   actionsOf(label: number, state: S): readonly A[] {
-    return [...this.newCode().actions(state)].filter((action) => this.labelFor(action, state).label === label);
+    const code = this.running?.code ?? this.binding.code(constantReader(this.program.model));
+    return [...code.actions(state)].filter((action) => this.labelFor(action, state).label === label);
   }
 
   /** True if the check cannot detect steps that the code skips. */
@@ -393,12 +321,10 @@ export class Sides<S, A extends Tagged> {
     const known = this.owedOf.get(step.parameters);
     if (known?.name === step.name) return known;
     const key = hasValues(step) ? stepKey(step) : '';
-    let found = this.owedLabels.get(key);
-    if (found === undefined) {
+    const found = getOrCompute(this.owedLabels, key, () => {
       this.throwIfAny(this.bound.wrongDebt(step));
-      found = { label: this.labels.get(key) ?? NO_SUCH_STEP, name: step.name, text: this.stepText(step) };
-      this.owedLabels.set(key, found);
-    }
+      return this.labelOfStep(step);
+    });
     this.owedOf.set(step.parameters, found);
     return found;
   }
@@ -409,17 +335,10 @@ export class Sides<S, A extends Tagged> {
    */
   deciderOf(label: number): number | undefined {
     const known = this.deciders.get(label);
-    if (known !== undefined) return known;
-    if (!this.deciders.has(label)) {
-      const { model, instances } = this.program;
-      this.analysis ??= new Analysis(model);
-      const { analysis } = this;
-      const variables = this.instancesOf(label).map((i) => {
-        const instance = instances[i];
-        return instance && decisiveVariables(analysis, instance.x);
-      });
-      this.deciders.set(label, variables.includes(undefined) ? undefined : this.abstractions.soleGroup(variables.flatMap((v) => v ?? [])));
-    }
+    if (known !== undefined || this.deciders.has(label)) return known;
+    const instances = this.instancesOf(label).flatMap((i) => this.program.instances[i] ?? []);
+    const variables = instances.map(({ x }) => decisiveVariables(this.analysis(), x));
+    this.deciders.set(label, variables.includes(undefined) ? undefined : this.abstractions.soleGroup(variables.flatMap((v) => v ?? [])));
     return this.deciders.get(label);
   }
 
@@ -428,45 +347,15 @@ export class Sides<S, A extends Tagged> {
     return new Pair(this.abstractions, state, this.abstractions.parts(state, near), near);
   }
 
-  private stepText(step: SpecStep): string {
-    return callText(
-      step.name,
-      step.parameters.map((p) => this.program.model.heap.toText(p)),
-    );
-  }
-
   /** Formats an action of the code with its fields: `Vote(n1, 2)`. */
   actionText(action: A): string {
     if (this.running !== undefined) return oneLine(this.running.text(action));
     const fields = Object.entries(action).filter(([name]) => name !== 'type');
-    return callText(
-      action.type,
-      fields.map(([, value]) => {
-        const text = typeof value === 'object' ? JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? String(x) : x)) : String(value);
-        return truncate(text, FIELD_LENGTH);
-      }),
-    );
-  }
-
-  /** Returns the specification's action instances with this label. */
-  instancesOf(label: number): readonly number[] {
-    return this.instancesOfLabel[label] ?? [];
-  }
-
-  /** Returns the name and parameters of the step with this label. */
-  action(label: number): ActionLabel | undefined {
-    const inst = this.program.instances[this.instanceOfLabel[label] ?? -1];
-    return inst === undefined ? undefined : { name: inst.name, parameters: inst.parameters };
-  }
-
-  /** Formats the step with this label. */
-  labelText(label: number): string {
-    const action = this.action(label);
-    if (action === undefined) return 'no step of the specification';
-    return callText(
-      action.name,
-      action.parameters.map((p) => this.program.model.heap.toText(p.value)),
-    );
+    const texts = fields.map(([, value]) => {
+      const text = typeof value === 'object' ? JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? String(x) : x)) : String(value);
+      return truncate(text, FIELD_LENGTH);
+    });
+    return callText(action.type, texts);
   }
 
   /** Converts counts per label to counts per action name. The code's stuttering actions are included under their own names. */
@@ -506,11 +395,8 @@ export class Sides<S, A extends Tagged> {
         // A TlaError points to a mistake in the binding or the specification, so it is rethrown. The exception is a step that the
         // specification refuses, because then the code should not have reached this state.
         if (error instanceof TlaError && (state === undefined || !this.specRefuses(from, action))) throw error;
-        if (isNotWritten(error)) {
-          this.unwritten.add(action.type);
-          continue;
-        }
-        mismatches.push({ kind: 'code-failed', action, error });
+        if (isNotWritten(error)) this.unwritten.add(action.type);
+        else mismatches.push({ kind: 'code-failed', action, error });
         continue;
       }
       if (state === undefined) {
@@ -534,28 +420,4 @@ export class Sides<S, A extends Tagged> {
 /** Returns true if a step's parameters are an array of TLA+ values. */
 function hasValues({ parameters }: SpecStep): boolean {
   return Array.isArray(parameters) && parameters.every((value) => typeof value === 'number');
-}
-
-/** Formats a call, such as `Phase1b(a1, 2)`. */
-export function callText(name: string, parameters: readonly string[]): string {
-  return oneLine(parameters.length === 0 ? name : `${name}(${parameters.join(', ')})`);
-}
-
-function stepKey(step: { readonly name: string; readonly parameters: readonly number[] }): string {
-  return `${step.name}(${step.parameters.join(',')})`;
-}
-
-/** The first half of a pair's fingerprint. It covers both sides, because different code states may map to one specification state. */
-export function pairA(pair: Pair<unknown>): number {
-  return (pair.fpA + pair.keyA) | 0;
-}
-
-/** The second half of a pair's fingerprint. */
-export function pairB(pair: Pair<unknown>): number {
-  return (pair.fpB + pair.keyB) | 0;
-}
-
-/** A string that two pairs share only if they have the same key and the same form. */
-export function pairKey(pair: Pair<unknown>): string {
-  return `${pairA(pair)},${pairB(pair)},${pair.formA},${pair.formB}`;
 }

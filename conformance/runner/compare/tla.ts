@@ -1,8 +1,23 @@
 /** Converts between the code's data and TLA+ values: builders for values, and readers for a specification's constants. */
-import { constantValue, type Heap, K_FN, K_REC, K_SEQ, K_SET, type Model, TlaError } from '../../checker/index.ts';
-import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../../traces/index.ts';
+import {
+  constantValue,
+  elementsOf,
+  functionOf,
+  type Heap,
+  K_FN,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  type Model,
+  pushed,
+  sequenceOf,
+  setOf,
+  TlaError,
+} from '../../checker/index.ts';
+import { functionEntries, scalarOf, sequenceItems } from '../../traces/index.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { withDuplicate } from './duplicates.ts';
+import { quoted } from './misfit.ts';
 import { Recent } from './recent.ts';
 import { setBuilder } from './set-builder.ts';
 
@@ -83,7 +98,7 @@ export function createTla(heap: Heap, isFault: (extra: number) => boolean = () =
 /** Rejects non-integers, such as the `undefined` of a missing property. The heap rejects integers beyond 32 bits. @throws TlaError */
 function requireInteger(n: number): number {
   if (Number.isInteger(n)) return n;
-  throw new TlaError('config', `t.int needs a whole number, not ${typeof n === 'string' ? JSON.stringify(n) : String(n)}`);
+  throw new TlaError('config', `t.int needs a whole number, not ${quoted(n)}`);
 }
 
 function modelValues(heap: Heap): Tla['model'] {
@@ -139,10 +154,6 @@ export function explicit(heap: Heap, id: number): number {
   return heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id;
 }
 
-export function elementsOf(heap: Heap, set: number): readonly number[] {
-  return Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
-}
-
 /** Returns the function with which a binding reads the constants of a model. */
 export function constantReader(model: Model): (name: string) => Plain {
   return (name) => toPlain(model.heap, constantValue(model, name));
@@ -156,10 +167,10 @@ export function toPlain(heap: Heap, id: number): Plain {
     case K_SET:
       return elementsOf(heap, id).map((x) => toPlain(heap, x));
     case K_SEQ:
-      return Array.from({ length: heap.len(id) }, (_, i) => toPlain(heap, heap.at(id, i + 1)));
+      return sequenceItems(heap, id).map((x) => toPlain(heap, x));
     case K_FN:
     case K_REC:
-      return new Map(elementsOf(heap, heap.domain(id)).map((key, i) => [toPlain(heap, key), toPlain(heap, heap.fnValue(id, i))]));
+      return new Map(functionEntries(heap, id).map(([key, value]) => [toPlain(heap, key), toPlain(heap, value)]));
     default: {
       const expanded = heap.norm(id);
       if (expanded === id) throw new TlaError('evaluation', `${heap.toText(id)} has no plain form`);

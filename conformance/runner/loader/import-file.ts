@@ -8,11 +8,9 @@ type Exports = Readonly<Record<string, unknown>>;
 /** Node tries first, because it starts faster than a compiler. It rejects most of what needs compiling before it runs any module. */
 export async function importFile(file: string): Promise<Exports> {
   if (isModule(file)) {
-    try {
-      return await import(pathToFileURL(file).href);
-    } catch {
-      // If the file is at fault, the compiler fails too, and names the line.
-    }
+    // If the file is at fault, the compiler fails too, and names the line.
+    const exported = await import(pathToFileURL(file).href).catch(() => undefined);
+    if (exported !== undefined) return exported;
   }
   const { importCompiled } = await import('./typescript.ts');
   return importCompiled(file);

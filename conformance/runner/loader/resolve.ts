@@ -4,6 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { attempt } from '../../support/index.ts';
 import { pathIn } from '../../support/index-node.ts';
 import { packageRoot } from '../project/folder.ts';
 
@@ -37,12 +38,8 @@ export async function resolverFor(root: string, tsconfig: string | undefined): P
   };
   return (specifier, from, isRequired) => {
     if (isBuiltin(specifier)) return undefined;
-    try {
-      const file = realpathSync(find(specifier, from, isRequired));
-      return { file, isCopied: isCopied(file) };
-    } catch {
-      // The import may never run. If it does, Node reports it.
-      return undefined;
-    }
+    // An import that names no file may never run. If it does, Node reports it.
+    const file = attempt(() => realpathSync(find(specifier, from, isRequired)));
+    return file === undefined ? undefined : { file, isCopied: isCopied(file) };
   };
 }

@@ -8,23 +8,22 @@ import type { AnyBinding } from '../compare/binding.ts';
 import { BindingError, type Locate } from '../compare/misfit.ts';
 import { packageRoot, typedPath } from './folder.ts';
 
-interface Place {
-  readonly file: string;
-  readonly line: number;
-}
-
 /** Adds source locations to a `BindingError`, if its file can be found. Other errors are returned unchanged. */
 export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): unknown {
   if (!(error instanceof BindingError)) return error;
   const place = placeOf(binding.madeAt);
-  return place === undefined ? error : error.located(locatorFor(place, cwd));
+  if (place === undefined) return error;
+  const text = readTextFile(place.file);
+  const start = text.split('\n', place.line - 1).join('\n').length;
+  const locate: Locate = ({ at }) => `${typedPath(cwd, place.file)}:${text.slice(0, found(text, start, at)).split('\n').length}`;
+  return error.located(locate);
 }
 
 /** Matches the source files of this package that create bindings. Built files are recognised by their folder instead. */
 const BINDING_FACTORIES = /conformance[\\/](runner[\\/](compare|adapters)[\\/]binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
 
 /** The first stack frame outside this package. */
-function placeOf(stack: string | undefined): Place | undefined {
+function placeOf(stack: string | undefined): { readonly file: string; readonly line: number } | undefined {
   for (const frame of stack?.split('\n') ?? []) {
     const [, path, line] = /(?:at |\()((?:file:\/\/)?(?:\/|[A-Za-z]:[\\/])[^()]*):(\d+):\d+\)?$/.exec(frame.trim()) ?? [];
     if (path === undefined) continue;
@@ -33,12 +32,6 @@ function placeOf(stack: string | undefined): Place | undefined {
     return existsSync(file) ? { file, line: Number(line) } : undefined;
   }
   return undefined;
-}
-
-function locatorFor({ file, line }: Place, cwd: string): Locate {
-  const text = readTextFile(file);
-  const start = text.split('\n', line - 1).join('\n').length;
-  return ({ at }) => `${typedPath(cwd, file)}:${text.slice(0, found(text, start, at)).split('\n').length}`;
 }
 
 /** Finds the offset of a path of names, such as `actions`, `Add`. It stops at the first missing name, because a table may be defined elsewhere. */

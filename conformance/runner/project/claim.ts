@@ -2,7 +2,7 @@
 import { type AuditSummary, algorithmPlaces, formatLoc, type Loc, mergeAudits, type VacuityWarning } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { counted, grouped } from '../../support/index.ts';
-import type { Subject, Wanted } from './subject.ts';
+import { namesText, type Subject, type Wanted } from './subject.ts';
 
 /** The names of the engines in messages. */
 export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = { embedded: 'Lockstep', tlc: 'TLC', apalache: 'Apalache' };
@@ -66,10 +66,8 @@ function successText(answer: Answer, subject: Subject): string {
     subject.deadlock && covers(answer, 'deadlock'),
   );
   if (bound !== undefined) return `No violation for ${module} within ${counted(bound, 'step')},${by}: ${claims || 'nothing was checked'}.`;
-  const where =
-    distinct === undefined
-      ? ''
-      : `, in all ${grouped(distinct)} reachable states${answer.depth === undefined ? '' : `, to depth ${answer.depth}`}`;
+  const depth = answer.depth === undefined ? '' : `, to depth ${answer.depth}`;
+  const where = distinct === undefined ? '' : `, in all ${grouped(distinct)} reachable states${depth}`;
   const nothing = vacuous.length === 0 ? '' : ` Not proved, because there is no fair behaviour: ${vacuous.join(', ')}.`;
   if (claims !== '') return `${proved} for ${module}${by}${where}: ${claims}.${nothing}`;
   const explored = own ? `${module}${where.slice(1)}` : `${module} with ${ENGINE_TITLES[answer.engine]}${where}`;
@@ -83,7 +81,9 @@ function failureText(answer: Answer, subject: Subject): string {
   const title = ENGINE_TITLES[answer.engine];
   const violated = `Violated for ${module}${search === undefined ? `, by ${title}` : ''}:`;
   const steps = counted((trace?.itf.states.length ?? 1) - 1, 'step');
-  const way = search === undefined ? '' : random === undefined ? ', on a shortest path' : ', in a random behaviour';
+  const notProved = `Not proved for ${module}${search === undefined ? ` by ${title}` : ''}:`;
+  const found = random === undefined ? ', on a shortest path' : ', in a random behaviour';
+  const way = search === undefined ? '' : found;
   const after = trace === undefined && search === undefined ? '' : ` after ${steps}${way}`;
   const { property = 'a property' } = answer;
   const reached = `${counted(distinct, 'state')} ${distinct === 1 ? 'was' : 'were'} reached${depth === undefined ? '' : ` to depth ${depth}`}`;
@@ -91,7 +91,7 @@ function failureText(answer: Answer, subject: Subject): string {
     case 'assumption': {
       const unknown = unevaluated(answer, subject);
       if (unknown === undefined) return `${violated} ${formulaName(answer, subject)} does not hold.`;
-      return `Not proved for ${module}${search === undefined ? ` by ${title}` : ''}: ${unknown}.`;
+      return `${notProved} ${unknown}.`;
     }
     case 'deadlock':
       return `${violated} a state without a successor is reached${after}.`;
@@ -100,13 +100,9 @@ function failureText(answer: Answer, subject: Subject): string {
     case 'liveness':
       return `${violated} ${property} does not hold in an infinite behaviour${search === undefined ? '' : `, ${steps} and then ${cycleText(trace)}`}.`;
     case 'incomplete':
-      return search === undefined
-        ? `Not proved for ${module} by ${title}: ${message}.`
-        : `Not proved for ${module}: ${message}; ${reached} without a violation.`;
+      return search === undefined ? `${notProved} ${message}.` : `${notProved} ${message}; ${reached} without a violation.`;
     default:
-      return search === undefined
-        ? `Not proved for ${module} by ${title}: an error occurred.`
-        : `Not proved for ${module}: its evaluation failed; ${reached} before the error.`;
+      return search === undefined ? `${notProved} an error occurred.` : `${notProved} its evaluation failed; ${reached} before the error.`;
   }
 }
 
@@ -131,15 +127,11 @@ function unsoundClaim({ engine, unsound }: Answer): string {
 }
 
 export function claimsOf(wanted: Wanted | undefined, deadlock: boolean): string {
-  const list = (one: string, many: string, all: readonly string[] = []): readonly string[] => {
-    const names = [...new Set(all)];
-    return names.length === 0 ? [] : [`${names.length === 1 ? one : many} ${names.join(', ')}`];
-  };
   return [
-    ...list('invariant', 'invariants', wanted?.invariants),
-    ...list('property', 'properties', wanted?.properties),
+    ...namesText(wanted?.invariants, 'invariant'),
+    ...namesText(wanted?.properties, 'property', 'properties'),
     ...(deadlock ? ['no deadlock'] : []),
-    ...list('postcondition', 'postconditions', wanted?.postconditions),
+    ...namesText(wanted?.postconditions, 'postcondition'),
   ].join('; ');
 }
 

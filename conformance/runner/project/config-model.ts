@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { type Loc, orUndefined, parseConfig, type Source, TlaError } from '../../checker/index.ts';
+import { attempt } from '../../support/index.ts';
 import { moduleOfConfig } from './config-module.ts';
 import {
   agree,
@@ -88,13 +89,7 @@ function statedExpectation({ expect }: Comments, recorded: Recorded | undefined)
 
 function specOf(cwd: string, config: string, comments: Comments, recorded: Recorded | undefined): string {
   const folder = dirname(config);
-  const list = (path: string): readonly string[] => {
-    try {
-      return readdirSync(resolve(cwd, folder, path));
-    } catch {
-      return [];
-    }
-  };
+  const list = (path: string): readonly string[] => attempt(() => readdirSync(resolve(cwd, folder, path))) ?? [];
   const has = (path: string): boolean => existsSync(resolve(cwd, folder, path));
   const found = (): string => join(folder, moduleOfConfig(basename(config), comments, { has, list }));
   if (recorded?.module === undefined) return found();

@@ -2,7 +2,8 @@
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { orUndefined, type Source, TlaError, usageError } from '../../checker/index.ts';
-import { isRegularFile, readText, reason } from '../../support/index-node.ts';
+import { attempt } from '../../support/index.ts';
+import { isFolder, isRegularFile, readText, reason } from '../../support/index-node.ts';
 import { type ConfigModel, configModel } from './config-model.ts';
 import { listedConfigs, recordedFor } from './manifest.ts';
 
@@ -22,7 +23,9 @@ export interface FolderModels {
 /** The configurations are sorted by path, so that every machine finds the same list. */
 export function modelsBelow(cwd: string, folder: string): FolderModels {
   const { configs, unreadable } = configsBelow(cwd, folder);
-  const [models, unusable, foreign]: [ConfigModel[], Unusable[], string[]] = [[], [...unreadable], []];
+  const models: ConfigModel[] = [];
+  const unusable = [...unreadable];
+  const foreign: string[] = [];
   for (const config of [...configs].sort()) {
     try {
       const model = modelOf(cwd, config);
@@ -74,7 +77,7 @@ function configsBelow(cwd: string, root: string): { readonly configs: ReadonlySe
     for (const entry of entriesIn(folder).filter(({ name }) => !NOT_SEARCHED.test(name))) {
       const path = join(folder, entry.name);
       if (entry.isDirectory()) visit(path);
-      else if (entry.isSymbolicLink() && leadsToFolder(resolve(cwd, path))) starts.push(path);
+      else if (entry.isSymbolicLink() && attempt(() => isFolder(cwd, path))) starts.push(path);
       else if (/\.cfg$/i.test(entry.name)) configs.add(path);
       else if (entry.name === 'manifest.json')
         for (const listed of orUndefined(() => listedConfigs(cwd, folder)) ?? []) configs.add(listed);
@@ -82,13 +85,4 @@ function configsBelow(cwd: string, root: string): { readonly configs: ReadonlySe
   };
   for (const start of starts) visit(start);
   return { configs, unreadable };
-}
-
-function leadsToFolder(link: string): boolean {
-  try {
-    return statSync(link).isDirectory();
-  } catch {
-    // The link is broken, or leads to itself.
-    return false;
-  }
 }

@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { attempt } from '../../support/index.ts';
 import { isFolder, packageOf, readTextFile } from '../../support/index-node.ts';
 
 /** The default names of a project's binding file, in order of preference. */
@@ -28,12 +29,8 @@ export function isUserProject(folder: string): boolean {
 export function packageJsonIn(
   folder: string,
 ): { readonly name?: unknown; readonly lockstep?: { readonly explorer?: unknown } } | undefined {
-  try {
-    return JSON.parse(readTextFile(join(folder, 'package.json')));
-  } catch {
-    // npm reports a malformed package.json, which may belong to an unrelated folder above the project.
-    return undefined;
-  }
+  // npm reports a malformed package.json, which may belong to an unrelated folder above the project.
+  return attempt(() => JSON.parse(readTextFile(join(folder, 'package.json'))));
 }
 
 /** The root folder of this package, whether it runs from the sources or from the build. */

@@ -4,7 +4,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { orUndefined, TlaError } from '../../checker/index.ts';
 import { specFolderOf } from '../../engines/index-node.ts';
 import { isFile, isFolder, isRegularFile, readText } from '../../support/index-node.ts';
-import { type JsonNode, jsonError, parseJson } from '../../traces/index.ts';
+import { type JsonNode, jsonError, member, parseJson } from '../../traces/index.ts';
 import { COUNTS, configModel, type Expected, expectedResult, type Recorded } from './config-model.ts';
 import { NEARBY } from './config-module.ts';
 import type { Mark } from './expectation.ts';
@@ -12,7 +12,7 @@ import type { Mark } from './expectation.ts';
 /** The record of a configuration in a folder's manifest. A broken manifest is ignored, because the record only serves estimates of time. */
 export function recordOf(folder: string, config: string): { readonly isOk: boolean; readonly distinct: number | undefined } | undefined {
   const model = orUndefined(() => entryIn(manifestOf(folder), resolve(folder, config)));
-  const isOk = model !== undefined && member(model, 'trace') === undefined && (textOf(model, 'result') ?? 'ok') === 'ok';
+  const isOk = model !== undefined && member(model, 'trace') === undefined && (stringAt(model, 'result') ?? 'ok') === 'ok';
   return model && { isOk, distinct: numberOf(model, 'distinct') };
 }
 
@@ -61,14 +61,14 @@ export function manifestOf(folder: string): Manifest {
 function entryIn(manifest: Manifest, config: string): JsonNode | undefined {
   const name = basename(config);
   return itemsOf(manifest, 'models').find((model) => {
-    const listed = textOf(model, 'config') ?? '';
+    const listed = stringAt(model, 'config') ?? '';
     return listed.endsWith(name) && resolve(manifest.folder, listed) === config;
   });
 }
 
 /** The paths of the configurations that a folder's manifest lists. @throws TlaError */
 export function listedConfigs(cwd: string, folder: string): readonly string[] {
-  const configs = itemsOf(manifestOf(resolve(cwd, folder)), 'models').flatMap((model) => textOf(model, 'config') ?? []);
+  const configs = itemsOf(manifestOf(resolve(cwd, folder)), 'models').flatMap((model) => stringAt(model, 'config') ?? []);
   return configs.map((config) => join(folder, config));
 }
 
@@ -90,10 +90,10 @@ export function recordedFor(cwd: string, config: string): Recorded | undefined {
 function recordedIn(entry: JsonNode, manifest: string): Recorded {
   const counts = COUNTS.filter((key) => member(entry, key) !== undefined).map((key) => {
     const value = numberOf(entry, key);
-    if (value === undefined) throw new TlaError('config', `"${key}" of ${textOf(entry, 'config')} in ${manifest} must be a number`);
+    if (value === undefined) throw new TlaError('config', `"${key}" of ${stringAt(entry, 'config')} in ${manifest} must be a number`);
     return [key, value];
   });
-  const [size, module, result, violates] = ['size', 'module', 'result', 'violates'].map((key) => textOf(entry, key));
+  const [size, module, result, violates] = ['size', 'module', 'result', 'violates'].map((key) => stringAt(entry, key));
   return { manifest, size, counts: Object.fromEntries(counts), module, result, violates };
 }
 
@@ -113,7 +113,7 @@ export interface Entry {
 export function entriesOf(manifest: Manifest): readonly Entry[] {
   const { folder } = manifest;
   return itemsOf(manifest, 'models').flatMap((node) => {
-    const [name, config, size] = ['name', 'config', 'size'].map((key) => textOf(node, key));
+    const [name, config, size] = ['name', 'config', 'size'].map((key) => stringAt(node, key));
     if (name === undefined || config === undefined || size === undefined) return [];
     const source = { path: join(folder, config), text: readText(folder, config, 'The configuration') };
     const { spec, expectation, counts, mark } = configModel(folder, source, recordedIn(node, join(folder, 'manifest.json')));
@@ -122,16 +122,12 @@ export function entriesOf(manifest: Manifest): readonly Entry[] {
   });
 }
 
-export function member(node: JsonNode, key: string): JsonNode | undefined {
-  return node.kind === 'object' ? node.entries.get(key) : undefined;
-}
-
 export function itemsOf(node: JsonNode, key: string): readonly JsonNode[] {
   const found = member(node, key);
   return found?.kind === 'array' ? found.items : [];
 }
 
-export function textOf(node: JsonNode, key: string): string | undefined {
+export function stringAt(node: JsonNode, key: string): string | undefined {
   const found = member(node, key);
   return found?.kind === 'string' ? found.value : undefined;
 }

@@ -13,7 +13,7 @@ import {
 import { nearest, suggestion } from '../compare/misfit.ts';
 
 /** The options that override parts of a configuration. */
-export interface Parts {
+export interface Overrides {
   readonly init?: string;
   readonly next?: string;
   readonly spec?: string | undefined;
@@ -24,12 +24,12 @@ export interface Parts {
   readonly constant?: readonly string[] | undefined;
 }
 
-export function hasOverrides({ init, next, spec, inv, invariant, property, constant }: Parts): boolean {
+export function hasOverrides({ init, next, spec, inv, invariant, property, constant }: Overrides): boolean {
   return [init, next, spec, inv, invariant, property, constant].some((part) => part !== undefined);
 }
 
 /** Blanks out the overridden parts of a configuration, and appends the overrides. The rest keeps its lines and columns for error messages. */
-export function withOverrides(config: Source, parts: Parts, isThere: boolean): Source {
+export function withOverrides(config: Source, parts: Overrides, isThere: boolean): Source {
   if (!hasOverrides(parts)) return config;
   const said = parseConfig(config);
   const behaviour = behaviourOf(said, parts, isThere);
@@ -55,7 +55,7 @@ export function withOverrides(config: Source, parts: Parts, isThere: boolean): S
 type Line = readonly [keyword: string, text: string];
 
 /** The INIT, NEXT or SPECIFICATION lines to append. The list is empty if the configuration's own lines stay. @throws TlaError `usage` */
-function behaviourOf(said: Config, { init, next, spec }: Parts, isThere: boolean): readonly Line[] {
+function behaviourOf(said: Config, { init, next, spec }: Overrides, isThere: boolean): readonly Line[] {
   if (spec !== undefined) {
     if (init !== undefined || next !== undefined)
       throw usageError('--spec names a whole specification, and --init and --next name its parts; use one or the other');

@@ -22,7 +22,7 @@ import { configsIn, type ModelLoader, makeModel, moduleReader, movedConfig, untr
 import { isFile, isFolder, isPipe, readText, shellLine } from '../../support/index-node.ts';
 import { typedPath } from './folder.ts';
 import { manifestLibraries } from './manifest.ts';
-import { constantOf, hasOverrides, type Parts, refuseUnknownConstant, withOverrides } from './overrides.ts';
+import { constantOf, hasOverrides, type Overrides, refuseUnknownConstant, withOverrides } from './overrides.ts';
 
 /** A specification and its configuration. Paths are as the user would type them. */
 export interface SpecFiles extends ModuleFiles {
@@ -76,12 +76,11 @@ function findConfig(cwd: string, specPath: string, { config: given, configOption
     return { path, text: readText(cwd, path, 'The configuration') };
   }
   const path = specPath.replace(/(\.tla)?$/, '.cfg');
-  const within = isFile(cwd, path) ? undefined : configWithin(cwd, specPath);
+  if (isFile(cwd, path)) return { path, text: readText(cwd, path, 'The configuration') };
+  const within = configWithin(cwd, specPath);
   if (within !== undefined) return within;
-  if (!isFile(cwd, path) && configOptional) return { path, text: '' };
-  if (!isFile(cwd, path))
-    throw usageError(`The configuration ${path} cannot be read: there is no such file; name another one with --config`);
-  return { path, text: readText(cwd, path, 'The configuration') };
+  if (configOptional) return { path, text: '' };
+  throw usageError(`The configuration ${path} cannot be read: there is no such file; name another one with --config`);
 }
 
 /** The configuration that follows the modules in a .tla file, as in the trace files that TLC writes. */
@@ -101,7 +100,7 @@ export async function loadSpec(
 }
 
 /** Finds a specification and its configuration, and applies the overrides from the command line. @throws TlaError `usage` */
-export function findModel(cwd: string, argv: readonly string[], spec: string, options: SpecOptions & Parts): SpecFiles {
+export function findModel(cwd: string, argv: readonly string[], spec: string, options: SpecOptions & Overrides): SpecFiles {
   const files = findModule(cwd, spec, options);
   const beside = files.spec.path.replace(/(\.tla)?$/, '.cfg');
   const isThere = options.config !== undefined || isFile(cwd, beside) || configWithin(cwd, files.spec.path) !== undefined;
@@ -119,7 +118,7 @@ export function refusePipe(cwd: string, { path }: Source): void {
 }
 
 /** External engines need a file, so this writes a configuration from options or from a pipe to a temporary one. `remove` deletes it. */
-export function configurationFile(cwd: string, files: SpecFiles, parts: Parts): { readonly files: SpecFiles; remove(): void } {
+export function configurationFile(cwd: string, files: SpecFiles, parts: Overrides): { readonly files: SpecFiles; remove(): void } {
   refusePipe(cwd, files.spec);
   if (!hasOverrides(parts) && !isPipe(resolve(cwd, files.config.path))) return { files, remove() {} };
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-'));
@@ -160,8 +159,8 @@ function suggested(module: ResolvedModule): readonly string[] {
   const spec = find(3, 'Spec', /spec/i);
   const [init, next] = [find(1, 'Init', /init/i), find(2, 'Next', /next/i)];
   const invariant = find(1, 'TypeOK', /^type|inv(ariant)?$/i);
-  const behaviour =
-    spec !== undefined ? ['--spec', spec] : init !== undefined && next !== undefined ? ['--init', init, '--next', next] : [];
+  const initAndNext = init === undefined || next === undefined ? [] : ['--init', init, '--next', next];
+  const behaviour = spec === undefined ? initAndNext : ['--spec', spec];
   return behaviour.length === 0 || invariant === undefined ? behaviour : [...behaviour, '--invariant', invariant];
 }
 

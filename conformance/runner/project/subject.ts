@@ -12,7 +12,7 @@ import {
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
 
-interface SpecFiles {
+export interface SpecificationFiles {
   readonly spec: Source;
   readonly config: Source;
   readonly read: ModuleReader;
@@ -54,7 +54,7 @@ export interface Subject {
 type Asked = Pick<Subject, 'steps'> & { readonly deadlock: boolean };
 
 /** The subject of a check by the embedded engine. */
-export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'>, { steps, deadlock }: Asked): Subject {
+export function subjectOf(model: Model, files: Pick<SpecificationFiles, 'spec' | 'config'>, { steps, deadlock }: Asked): Subject {
   const { module, init, next, assumes } = model;
   return {
     module: module.name,
@@ -78,7 +78,7 @@ export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'
 }
 
 /** The subject of a check by TLC or Apalache. @param config undefined if Lockstep cannot parse it, although the other engine may */
-export function namedSubject(module: string, files: SpecFiles, config: Config | undefined, { steps, deadlock }: Asked): Subject {
+export function namedSubject(module: string, files: SpecificationFiles, config: Config | undefined, { steps, deadlock }: Asked): Subject {
   const resolved = orUndefined(() => loadModule(files.spec, files.read));
   const shipped = resolved === undefined ? '' : shippedText(resolved);
   const limits = config === undefined ? [] : limitsOf(config);
@@ -132,13 +132,9 @@ function shippedText({ shipped = [] }: ResolvedModule): string {
 
 /** The constraints and reductions that keep a search from some reachable states. */
 function limitsOf(model: Model | Config): readonly string[] {
-  const named = (what: string, items: readonly { readonly name: string }[]): readonly string[] => {
-    const all = [...new Set(names(items))];
-    return all.length === 0 ? [] : [`${what}${all.length === 1 ? '' : 's'} ${all.join(', ')}`];
-  };
   return [
-    ...named('constraint', model.constraints),
-    ...named('action constraint', model.actionConstraints),
+    ...namesText(names(model.constraints), 'constraint'),
+    ...namesText(names(model.actionConstraints), 'action constraint'),
     ...[model.symmetry ?? []].flat().map(({ name }) => `up to symmetry ${name}`),
     ...(model.view === undefined ? [] : [`up to view ${model.view.name}`]),
   ];
@@ -146,4 +142,10 @@ function limitsOf(model: Model | Config): readonly string[] {
 
 function names(items: readonly { readonly name: string }[]): readonly string[] {
   return items.map(({ name }) => name);
+}
+
+/** A phrase such as `invariants A, B`, or none if there is no name. */
+export function namesText(all: readonly string[] | undefined, singular: string, plural: string = `${singular}s`): readonly string[] {
+  const distinct = [...new Set(all)];
+  return distinct.length === 0 ? [] : [`${distinct.length === 1 ? singular : plural} ${distinct.join(', ')}`];
 }

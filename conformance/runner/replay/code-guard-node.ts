@@ -5,6 +5,7 @@
 
 import { type Debugger, type Runtime, Session } from 'node:inspector';
 import { functionStart } from '../report/code-place.ts';
+import { blankedScript } from '../report/definitions.ts';
 import type { Guard } from './guards.ts';
 
 /** The search for the function ends after this many statements. */
@@ -54,14 +55,14 @@ function returnsBefore(session: Session, { functionLocation, location }: Debugge
   });
   const offset = ({ lineNumber, columnNumber = 0 }: Debugger.Location): number =>
     script.split('\n', lineNumber).reduce((sum, line) => sum + line.length + 1, columnNumber);
-  return returnsIn(blanked(script.slice(offset(functionLocation ?? location), offset(location)))).length;
+  return returnsIn(blankedScript(script.slice(offset(functionLocation ?? location), offset(location)))).length;
 }
 
 /** The statement with a function's nth `return`, including the `if` that guards it. Undefined if the source does not have it. */
 export function guardAt(file: string, source: string, name: string, nth: number): Guard | undefined {
   const start = functionStart(source, name);
   if (start === undefined) return undefined;
-  const code = blanked(source.slice(start));
+  const code = blankedScript(source.slice(start));
   const at = returnsIn(code)[nth - 1];
   if (at === undefined) return undefined;
   const from = ifBefore(code, at) ?? at;
@@ -85,10 +86,4 @@ function ifBefore(code: string, at: number): number | undefined {
 
 function returnsIn(code: string): readonly number[] {
   return [...code.matchAll(/(?<![\w$.])return(?![\w$])/g)].map(({ index }) => index);
-}
-
-/** Replaces comments with spaces and strings with quotes, so that words and brackets in them do not count. */
-function blanked(code: string): string {
-  const pattern = /\/\/.*|\/\*[\s\S]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/g;
-  return code.replace(pattern, (text) => text.replace(/./g, text.startsWith('/') ? ' ' : '"'));
 }

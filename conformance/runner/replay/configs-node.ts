@@ -8,7 +8,6 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import {
   buildModel,
   type Config,
-  constantValue,
   Heap,
   loadModule,
   type Model,
@@ -21,7 +20,7 @@ import { getOrCompute, once } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { isLive } from '../adapters/binding.ts';
 import { titleOf } from '../compare/binding.ts';
-import { toPlain } from '../compare/tla.ts';
+import { constantReader } from '../compare/tla.ts';
 import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
 import { unusedParts } from '../project/keywords.ts';
 import { refuseMisspelledOverrides } from '../project/overrides.ts';
@@ -100,7 +99,7 @@ export class Configs {
     first.binding.open((binding) =>
       binding.code((name) => {
         names.add(name);
-        return toPlain(base.heap, constantValue(base, name));
+        return constantReader(base)(name);
       }),
     );
     return names;
@@ -170,18 +169,16 @@ export class Configs {
     ];
     const fits = (module: ResolvedModule): boolean => names.every((name) => module.lookup(name) !== undefined);
     if (fits(this.base.module)) return this.base.module;
-    return [dirname(path), dirname(this.files.spec.path)].flatMap((folder) => this.extensionsIn(folder)).find(fits);
+    const folders = [dirname(path), dirname(this.files.spec.path)];
+    return folders.flatMap((folder) => getOrCompute(this.extensions, folder, () => this.extensionsIn(folder))).find(fits);
   }
 
   /** The modules of a folder that extend the binding's specification and add no variable. */
   private extensionsIn(folder: string): readonly ResolvedModule[] {
-    const known = this.extensions.get(folder);
-    if (known !== undefined) return known;
     const { cwd, base, files } = this;
     const read = moduleReader(cwd, [dirname(files.spec.path), ...files.libraries]);
-    const sources = this.filesIn(folder, '.tla').flatMap(
-      (path) => orUndefined(() => ({ path, text: readText(cwd, path, 'The module') })) ?? [],
-    );
+    const paths = readdirSync(resolve(cwd, folder)).flatMap((name) => (name.endsWith('.tla') ? join(folder, name) : []));
+    const sources = paths.sort().flatMap((path) => orUndefined(() => ({ path, text: readText(cwd, path, 'The module') })) ?? []);
     const names = new Set([base.module.name]);
     const found: ResolvedModule[] = [];
     for (const name of names) {
@@ -193,7 +190,6 @@ export class Configs {
         this.paths.set(module, source.path);
       }
     }
-    this.extensions.set(folder, found);
     return found;
   }
 
@@ -209,11 +205,6 @@ export class Configs {
 
   private pathOf(config: string): string {
     return movedConfig(this.cwd, join(dirname(this.files.spec.path), config));
-  }
-
-  private filesIn(folder: string, suffix: string): readonly string[] {
-    const names = readdirSync(resolve(this.cwd, folder)).filter((name) => name.endsWith(suffix));
-    return names.sort().map((name) => join(folder, name));
   }
 }
 

@@ -6,9 +6,9 @@ import { basename, join, relative, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import type { EngineName } from '../../engines/index.ts';
 import { generateBehaviours } from '../../engines/index-node.ts';
-import { counted, groupBy } from '../../support/index.ts';
+import { counted, uniqueBy } from '../../support/index.ts';
 import { checkFolder, Interrupted, isFolder } from '../../support/index-node.ts';
-import { type Catalogue, modelsOf, pathsOf, type Selected, selectModels } from '../project/catalogue.ts';
+import { type Catalogue, modelsOf, pathsOf, selectModels } from '../project/catalogue.ts';
 import { findModule } from '../project/spec-files.ts';
 import { Configs } from './configs-node.ts';
 import { isReplayed } from './session-node.ts';
@@ -113,10 +113,9 @@ async function sourcesOf(catalogue: Catalogue, cwd: string, { model, config, eng
     (a, b) => catalogue.bindings.indexOf(a.binding) - catalogue.bindings.indexOf(b.binding),
   );
   const replayed = all.filter(({ binding }) => isReplayed(binding, all));
-  const firstOf = (key: (one: Selected) => unknown): readonly Selected[] => [...groupBy(replayed, key).values()].map(([first]) => first);
   if (config === undefined)
-    return firstOf((one) => one.binding.protocol).map((one) => ({ ...pathsOf(catalogue, one, cwd), model: one.name }));
-  const opened = await Promise.all(firstOf((one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)));
+    return uniqueBy(replayed, (one) => one.binding.protocol).map((one) => ({ ...pathsOf(catalogue, one, cwd), model: one.name }));
+  const opened = await Promise.all(uniqueBy(replayed, (one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)));
   // If the configuration fits no binding, the first one reports why.
   const found = (opened.find((configs) => orUndefined(() => configs.rootOf(config) && configs.named(config))) ?? opened[0])?.named(config);
   return found === undefined ? [] : [{ spec: found.root, config: found.config }];

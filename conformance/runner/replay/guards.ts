@@ -6,6 +6,7 @@ import {
   compileProgram,
   forEachChild,
   formatLoc,
+  type GuardCoverage,
   loadValues,
   type Model,
   plainLayout,
@@ -27,7 +28,14 @@ export function guardText({ file, line, text, usedAt }: Guard): string {
   return `${file}:${line}: ${text}${usedAt === undefined ? '' : ` (used at ${usedAt})`}`;
 }
 
-/** Returns the guards of a step that were evaluated in a state and were never true, in source order. `at` is `file:line:column`. */
+/** The guards that were evaluated and were never true. */
+export function refusingGuards(guards: readonly GuardCoverage[]): readonly GuardCoverage[] {
+  const failed = guards.filter((guard) => guard.true === 0 && guard.false > 0);
+  // A false IF condition only selects the other branch, so it is reported only if no real guard failed.
+  return failed.some(({ kind }) => kind === 'guard') ? failed.filter(({ kind }) => kind === 'guard') : failed;
+}
+
+/** Returns the guards that refuse a step in a state, in source order. `at` is `file:line:column`. */
 export function falseGuards(model: Model, values: readonly number[], step: ActionLabel): readonly (Guard & { readonly at: string })[] {
   const program = compileProgram(withoutProperties(model), plainLayout(model.module), { coverage: true });
   program.setSink({ action: -1, steps: false, offer: () => false, take() {} });
@@ -36,10 +44,7 @@ export function falseGuards(model: Model, values: readonly number[], step: Actio
     if (name === step.name && parameters.every((p, n) => p.value === step.parameters[n]?.value)) program.step(i);
   });
   const guards = program.coverage()?.find(({ name }) => name === step.name)?.guards ?? [];
-  const failed = guards.filter((guard) => guard.true === 0 && guard.false > 0);
-  // A false IF condition only selects the other branch, so it is reported only if no real guard failed.
-  const refusing = failed.some(({ kind }) => kind === 'guard') ? failed.filter(({ kind }) => kind === 'guard') : failed;
-  return refusing.map(({ at, text, via: [call] = [] }) => {
+  return refusingGuards(guards).map(({ at, text, via: [call] = [] }) => {
     const [, file = at, line] = /^(.*):(\d+):\d+$/.exec(at) ?? [];
     return { file, line: Number(line), text, at, ...(call === undefined ? {} : { usedAt: call.replace(/:\d+$/, '') }) };
   });

@@ -5,15 +5,18 @@
 
 import type { Tagged } from '../../../src/core/index.ts';
 import { type ActionLabel, type Heap, initialStatesOf, type Program, successorsOf, usageError } from '../../checker/index.ts';
-import { groupBy, sumOf } from '../../support/index.ts';
+import { stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import type { Binding } from '../compare/binding.ts';
 import { divergenceOf, pathStep } from '../compare/divergence.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';
+import { STUTTER } from '../compare/labels.ts';
 import { type PairCheck, pairCheck } from '../compare/pair.ts';
+import { pairKey } from '../compare/reached.ts';
 import type { Divergence, LockstepResult, PathStep } from '../compare/result.ts';
-import { type CodeSuccessor, callText, type Pair, pairKey, Sides, STUTTER } from '../compare/sides.ts';
+import { type CodeSuccessor, type Pair, Sides } from '../compare/sides.ts';
 import { atOnce, type Waiting } from '../compare/waiting.ts';
+import { callText } from '../report/action.ts';
 import { stateDifferences } from '../report/diff.ts';
 
 /** Describes where a trace goes wrong when the specification and the code agree with each other but the code cannot follow it. */
@@ -80,24 +83,30 @@ export interface Following {
 
 export const FREELY: Following = { isExact: false, limit: 10_000 };
 
+/** The cache is limited by its number of successors, because they use most of the memory. */
+const MAX_CACHED = 1 << 19;
+
 /** Replays traces on one model. Comparisons are cached, so a state that several traces visit is compared once. */
 export class Replayer<S, A extends Tagged> {
-  private readonly sides: Sides<S, A>;
+  readonly sides: Sides<S, A>;
+  /** After a failed comparison, this holds the mismatches. */
+  readonly check: PairCheck<S, A>;
   private initial: Initial<S> | undefined;
-  private readonly comparisons: Comparisons<S, A>;
+  private readonly known: Map<string, readonly CodeSuccessor<S, A>[]> = new Map();
+  private cachedCount = 0;
   private readonly names: readonly string[];
 
   /** @throws LayoutMismatch (see `withProgram`), TlaError */
   constructor(program: Program, binding: Binding<S, A>) {
     this.sides = new Sides(program, binding);
-    this.comparisons = new Comparisons(this.sides, program.coverage() === undefined);
+    this.check = pairCheck(this.sides);
     this.names = countsActions(this.sides) ? this.sides.actionTypes : program.instances.map((inst) => inst.name);
   }
 
   /** Replays the traces. The iterable may read them lazily. @throws LayoutMismatch, TlaError */
   *run(traces: Iterable<NamedTrace>, following: Following = FREELY): Waiting<ReplayResult> {
-    const { sides, comparisons } = this;
-    const started = performance.now();
+    const { sides } = this;
+    const seconds = stopwatch();
     if (sides.running !== undefined) yield* sides.running.prepare([]);
     this.initial ??= initialPairs(sides);
     const { initial } = this;
@@ -105,13 +114,29 @@ export class Replayer<S, A extends Tagged> {
     const results: TraceResult[] = [];
     for (const trace of traces) {
       const outcome =
-        'pairs' in initial
-          ? yield* new Replay(sides, initial.pairs, comparisons, taken, trace, following).run()
-          : startsApart(initial.divergence);
+        'pairs' in initial ? yield* new Replay(this, taken, trace, following).run(initial.pairs) : startsApart(initial.divergence);
       results.push({ name: trace.name, ...outcome });
     }
     const limits = sides.isOneWay ? ({ oneWay: true } as const) : {};
-    return { ...summary(results), ...limits, actions: taken, seconds: (performance.now() - started) / 1000 };
+    return { ...summary(results), ...limits, actions: taken, seconds: seconds() };
+  }
+
+  /** Returns a pair's successors, or undefined if the two sides differ. @throws TlaError if the specification cannot be evaluated */
+  successors(pair: Pair<S>): readonly CodeSuccessor<S, A>[] | undefined {
+    const key = pairKey(pair);
+    const known = this.known.get(key);
+    if (known !== undefined) return known;
+    if (!this.check.compare(pair)) return undefined;
+    const { successors } = this.check;
+    // A cache hit would skip evaluations that coverage must count.
+    if (this.sides.program.guardCounts !== undefined) return successors;
+    if (this.cachedCount > MAX_CACHED) {
+      this.known.clear();
+      this.cachedCount = 0;
+    }
+    this.known.set(key, successors);
+    this.cachedCount += successors.length;
+    return successors;
   }
 }
 
@@ -140,7 +165,7 @@ export function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'ac
     transitions: sumOf(results, (r) => r.steps),
     depth: results.reduce((most, r) => Math.max(most, r.steps + 1), 0),
     divergence: worst?.divergence,
-    message: results.length === 0 ? 'there is no trace to replay' : worst === undefined ? undefined : `${worst.name}: ${worst.message}`,
+    message: results.length === 0 ? 'there is no trace to replay' : worst && `${worst.name}: ${worst.message}`,
     traces: results,
   };
 }
@@ -186,8 +211,7 @@ type Progress<S, A> = { readonly candidates: readonly Reached<S, A>[] } | { read
 /** Follows one trace. */
 class Replay<S, A extends Tagged> {
   private readonly sides: Sides<S, A>;
-  private readonly initial: readonly Pair<S>[];
-  private readonly comparisons: Comparisons<S, A>;
+  private readonly replayer: Replayer<S, A>;
   /** How often the traces took each action. */
   private readonly taken: Map<string, number>;
   private readonly following: Following;
@@ -198,30 +222,22 @@ class Replay<S, A extends Tagged> {
   private readonly notation: Notation;
   private steps = 0;
 
-  constructor(
-    sides: Sides<S, A>,
-    initial: readonly Pair<S>[],
-    comparisons: Comparisons<S, A>,
-    taken: Map<string, number>,
-    named: NamedTrace,
-    following: Following,
-  ) {
+  constructor(replayer: Replayer<S, A>, taken: Map<string, number>, named: NamedTrace, following: Following) {
     this.following = following;
-    this.sides = sides;
-    this.initial = initial;
+    this.sides = replayer.sides;
     this.taken = taken;
-    this.comparisons = comparisons;
+    this.replayer = replayer;
     this.named = named;
-    this.notation = named.trace.notation ?? exactNotation(sides.program.model.heap);
+    this.notation = named.trace.notation ?? exactNotation(this.sides.program.model.heap);
   }
 
-  *run(): Waiting<TraceOutcome> {
+  *run(initial: readonly Pair<S>[]): Waiting<TraceOutcome> {
     const { trace } = this.named;
     const shapeError = this.shapeError(trace);
     if (shapeError !== undefined) return this.outcome('divergent', shapeError);
     let candidates: readonly Reached<S, A>[] = [];
     for (const target of this.targets(trace)) {
-      const progress = target.position === 0 ? this.begin(target) : yield* this.step(candidates, target);
+      const progress = target.position === 0 ? this.begin(initial, target) : yield* this.step(candidates, target);
       if ('outcome' in progress) return progress.outcome;
       candidates = progress.candidates;
       [this.at] = candidates;
@@ -256,10 +272,10 @@ class Replay<S, A extends Tagged> {
     return back === undefined ? targets : [...targets, { position: targets.length, action: undefined, values: back.values }];
   }
 
-  private begin(target: Target): Progress<S, A> {
-    const candidates = this.initial.filter((p) => this.isAt(p, target)).map((pair) => ({ pair, from: undefined }));
+  private begin(initial: readonly Pair<S>[], target: Target): Progress<S, A> {
+    const candidates = initial.filter((p) => this.isAt(p, target)).map((pair) => ({ pair, from: undefined }));
     if (candidates.length > 0) return { candidates };
-    const failure = this.failure(target, this.nearest(this.initial, target));
+    const failure = this.failure(target, this.nearest(initial, target));
     if (this.mayChoose() && initialStatesOf(this.sides.program).some((values) => this.isAt({ values }, target)))
       return { outcome: this.notChosen(`the specification may start in ${this.stateText(0)}, but the code does not`, failure) };
     return { outcome: this.failed(`${this.stateText(0)} is not an initial state`, failure) };
@@ -285,7 +301,7 @@ class Replay<S, A extends Tagged> {
 
   /** Compares both sides in each candidate. Unless the replay is exact, it also compares every state that hidden steps reach. */
   private *closure(from: readonly Reached<S, A>[]): Waiting<Closure<S, A> | { readonly outcome: TraceOutcome }> {
-    const { comparisons, sides, position } = this;
+    const { replayer, sides, position } = this;
     const reached = [...distinct(from)];
     const known = new Set(reached.map(({ pair }) => pairKey(pair)));
     const successors: Successor<S, A>[] = [];
@@ -295,9 +311,9 @@ class Replay<S, A extends Tagged> {
         return { outcome: this.outcome('incomplete', `more than ${limit} states of the code match one state of the trace`) };
       if (sides.running?.isPrepared(one.pair.state) === false)
         yield* sides.running.prepare(reached.slice(i, i + BATCH).map(({ pair }) => pair.state));
-      const found = comparisons.successors(one.pair);
+      const found = replayer.successors(one.pair);
       if (found === undefined) {
-        const { mismatches, successors: taken } = comparisons.check;
+        const { mismatches, successors: taken } = replayer.check;
         const divergence = divergenceOf(sides, one.pair, this.pathTo(one), mismatches, taken);
         const message = `${divergence.message}; this is ${this.stateText(position)}`;
         return { outcome: { ...this.outcome('divergent', message), divergence, ...this.placeOf(position) } };
@@ -376,8 +392,8 @@ class Replay<S, A extends Tagged> {
     const action = label === undefined ? undefined : this.sides.action(label);
     const enabled = successors.filter((c) => (label === undefined ? this.fits(c.label, target) : c.label === label));
     // If the trace names a disabled step, another step is suggested only if it leads to the same state.
-    const others = successors.filter((c) => this.isAt(c, target));
-    const nearest = this.nearest(enabled.length > 0 ? enabled : label === undefined ? successors : others, target);
+    const others = label === undefined ? successors : successors.filter((c) => this.isAt(c, target));
+    const nearest = this.nearest(enabled.length > 0 ? enabled : others, target);
     const failure = this.failure(target, nearest);
     if (allowed !== undefined) {
       const how = enabled.length > 0 ? 'chooses another result' : 'does not take it as a single step';
@@ -417,10 +433,8 @@ class Replay<S, A extends Tagged> {
   }
 
   private stepText({ name, parameters }: ItfAction): string {
-    return callText(
-      name,
-      parameters.map((p) => this.notation.toText(p)),
-    );
+    const texts = parameters.map((p) => this.notation.toText(p));
+    return callText(name, texts);
   }
 
   private failure(target: Target, nearest: PathStep | undefined): ReplayFailure {
@@ -468,8 +482,7 @@ class Replay<S, A extends Tagged> {
 }
 
 function distinct<S, A>(all: readonly Reached<S, A>[]): readonly Reached<S, A>[] {
-  if (all.length < 2) return all;
-  return [...groupBy(all, ({ pair }) => pairKey(pair)).values()].map(([first]) => first);
+  return uniqueBy(all, ({ pair }) => pairKey(pair));
 }
 
 /** True if steps are counted under the names of the code's actions, and not under the specification's names. */
@@ -480,42 +493,4 @@ function countsActions<S, A extends Tagged>({ relation, running }: Sides<S, A>):
 /** Returns the names under which a step is counted. */
 function namesOf<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>): readonly string[] {
   return countsActions(sides) ? [c.action.type] : c.claim.steps.map(({ name }) => name);
-}
-
-/** The cache is limited by its number of successors, because they use most of the memory. */
-const MAX_CACHED = 1 << 19;
-
-/** Compares pairs and caches the successors of pairs that agree, because thousands of traces pass through the same states. */
-class Comparisons<S, A extends Tagged> {
-  /** After a failed comparison, this holds the mismatches. */
-  readonly check: PairCheck<S, A>;
-  private readonly known: Map<string, readonly CodeSuccessor<S, A>[]> = new Map();
-  private readonly remember: boolean;
-  private cachedCount = 0;
-
-  /** @param remember false while coverage is measured, because a cache hit would skip evaluations that must be counted */
-  constructor(sides: Sides<S, A>, remember: boolean) {
-    this.check = pairCheck(sides);
-    this.remember = remember;
-  }
-
-  /** Returns a pair's successors, or undefined if the two sides differ. @throws TlaError if the specification cannot be evaluated */
-  successors(pair: Pair<S>): readonly CodeSuccessor<S, A>[] | undefined {
-    const key = pairKey(pair);
-    const known = this.known.get(key);
-    if (known !== undefined) return known;
-    if (!this.check.compare(pair)) return undefined;
-    const { successors } = this.check;
-    if (this.remember) this.keep(key, successors);
-    return successors;
-  }
-
-  private keep(key: string, successors: readonly CodeSuccessor<S, A>[]): void {
-    if (this.cachedCount > MAX_CACHED) {
-      this.known.clear();
-      this.cachedCount = 0;
-    }
-    this.known.set(key, successors);
-    this.cachedCount += successors.length;
-  }
 }

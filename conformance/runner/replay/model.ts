@@ -99,7 +99,8 @@ export class ReplayModel {
     const { model, instances } = this.program();
     const names = new Set(instances.map(({ name }) => name));
     const named = states.map((values, index) => {
-      const [own, step] = [trace.states[index]?.action, steps[index]];
+      const own = trace.states[index]?.action;
+      const step = steps[index];
       const isOwn = own !== undefined && names.has(own.name) && (own.name !== step?.name || own.parameters.length > 0);
       return { index, values, action: isOwn ? own : step && { name: step.name, parameters: step.parameters.map(({ value }) => value) } };
     });

@@ -4,7 +4,7 @@
  */
 import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
-import { groupBy, messageOf, stopwatch } from '../../support/index.ts';
+import { messageOf, stopwatch, uniqueBy } from '../../support/index.ts';
 import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding.ts';
 import { type Action, type Driver, type Failure, type Fields, isFailure, type Observation, type Reply } from '../adapters/contract.ts';
@@ -15,7 +15,7 @@ import type { LiveSummary } from '../compare/result.ts';
 import { finished } from '../compare/waiting.ts';
 import type { TraceOutcome } from './index.ts';
 import { Omissions } from './omissions.ts';
-import { differences, isSequence, type PlainDifference, textOf } from './plain-values.ts';
+import { differences, isSequence, jsonText, type PlainDifference } from './plain-values.ts';
 
 /** How a replay ended. */
 interface Ending extends Pick<TraceOutcome, 'verdict' | 'message' | 'stateNumber' | 'line'> {
@@ -329,12 +329,11 @@ function fieldsOf(record: ItfRecord): Fields {
 
 function stepText({ action }: Step): string | undefined {
   const { type, ...fields } = action ?? { type: undefined };
-  const parameters = Object.entries<Action[string]>(fields).map(([name, value]) => `${name}: ${textOf(value)}`);
+  const parameters = Object.entries<Action[string]>(fields).map(([name, value]) => `${name}: ${jsonText(value)}`);
   return parameters.length === 0 ? type : `${type}(${parameters.join(', ')})`;
 }
 
 /** Without a key, only the path identifies a state. */
 function distinct(all: readonly Reached[]): readonly Reached[] {
-  if (all.length < 2) return all;
-  return [...groupBy(all, ({ step, seen }) => seen.key ?? JSON.stringify(actionsTo(step))).values()].map(([first]) => first);
+  return uniqueBy(all, ({ step, seen }) => seen.key ?? JSON.stringify(actionsTo(step)));
 }

@@ -1,7 +1,7 @@
 /** Compares what `read` returns with the values of an ITF trace. As with a specification, the expected value decides how the JSON is read. */
 import { groupBy, truncate } from '../../support/index.ts';
 import type { ItfRecord, ItfValue } from '../../traces/index.ts';
-import { type Fields, isFields, isList, type Json } from '../adapters/contract.ts';
+import { type Fields, isFields, isList, itemsIn, type Json } from '../adapters/contract.ts';
 import { bigintOf, toJson } from '../adapters/to-json.ts';
 
 /** A place where the code differs from the trace. A side is null if it has no value there. */
@@ -25,7 +25,7 @@ const MAX_TEXT = 200;
 
 export function differences(expected: ItfValue | undefined, json: Json | undefined, path: string, leniency: Leniency = {}): Differences {
   const whole = (): Differences => [
-    { path, trace: expected === undefined ? null : textOf(toJson(expected, path)), nearest: json === undefined ? null : textOf(json) },
+    { path, trace: expected === undefined ? null : jsonText(toJson(expected, path)), nearest: json === undefined ? null : jsonText(json) },
   ];
   if (expected === undefined || json === undefined) return whole();
   if (json === null && leniency.nil?.includes(expected) === true) return [];
@@ -33,13 +33,11 @@ export function differences(expected: ItfValue | undefined, json: Json | undefin
   // A number never equals a bigint, because it may have been rounded to that value.
   if (typeof expected !== 'object') return expected === json || expected === big ? [] : whole();
   if (typeof json !== 'object' || big !== undefined) return whole();
-  // Go writes an empty collection as null.
-  const isEmpty = Object.keys(json ?? {}).length === 0;
-  const items = isEmpty ? [] : isList(json) ? json : undefined;
+  const items = itemsIn(json);
   if (expected instanceof Set) return items === undefined ? whole() : ofSets([...expected], items, path, leniency);
   if (isSequence(expected)) return items === undefined ? whole() : ofParts([...expected.entries()], items, path, leniency);
   if (!(expected instanceof Map)) {
-    if (isEmpty) return ofParts(Object.entries(expected), {}, path, leniency);
+    if (items?.length === 0) return ofParts(Object.entries(expected), {}, path, leniency);
     if (!isFields(json)) return whole();
     const shown = Object.entries(expected).filter(([field]) => leniency.omits?.(expected, field, json) !== true);
     return ofParts(shown, json, path, leniency);
@@ -86,7 +84,7 @@ function fieldsIn(json: Json | undefined): readonly string[] {
   return isFields(json) ? [...Object.keys(json), ...Object.values(json).flatMap(fieldsIn)] : [];
 }
 
-export function textOf(json: Json): string {
+export function jsonText(json: Json): string {
   if (typeof json === 'number' && Math.abs(json) > Number.MAX_SAFE_INTEGER) return `${json} (too large for a number; use a bigint)`;
   return truncate(JSON.stringify(json).replace(/\{"#bigint":"(-?\d+)"\}/g, '$1'), MAX_TEXT);
 }

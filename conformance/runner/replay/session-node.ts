@@ -133,7 +133,8 @@ export class Session {
     const isOnlyChoice = (this.wanted.model ?? this.wanted.config) !== undefined || !hasVariables(configs.base, file.trace);
     const fitting = isOnlyChoice ? own.slice(0, 1) : fittingOf(own);
     const rest = fitting.length > 0 ? [] : decodedFor(others(), file);
-    const [bugs, good] = [rest.filter(({ on }) => isBug(on)), rest.filter(({ on }) => !isBug(on))];
+    const bugs = rest.filter(({ on }) => isBug(on));
+    const good = rest.filter(({ on }) => !isBug(on));
     // Every model that fits is compared, because a difference may show in only one of them.
     const results = await inTurn([...fitting, ...fittingOf(good)], run);
     const worst =

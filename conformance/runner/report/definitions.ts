@@ -18,7 +18,8 @@ export interface Definition {
 
 /** Lists the definitions in source order. The file's extension selects the language; the default is TypeScript. */
 export function definitionsIn(text: string, file: string): readonly Definition[] {
-  const list = file.endsWith('.go') ? inGo : file.endsWith('.rs') ? inRust : file.endsWith('.py') ? inPython : inScript;
+  const languages = { '.go': inGo, '.rs': inRust, '.py': inPython };
+  const list = Object.entries(languages).find(([suffix]) => file.endsWith(suffix))?.[1] ?? inScript;
   return list(text).toSorted((a, b) => a.start - b.start);
 }
 
@@ -126,8 +127,12 @@ const TYPE_BODY = new RegExp(String.raw`\b(?:interface\s+([\w$]+)(?:${GENERICS}|
 const PARAMETERS = new RegExp(String.raw`^\s*(?:${GENERICS})?\s*\(`);
 const STATEMENTS: readonly string[] = ['if', 'for', 'while', 'switch', 'catch', 'function'];
 
+export function blankedScript(text: string): string {
+  return blanked(text, COMMENT, QUOTED, TEMPLATE, REGEXP);
+}
+
 function inScript(text: string): readonly Definition[] {
-  const code = blanked(text, COMMENT, QUOTED, TEMPLATE, REGEXP);
+  const code = blankedScript(text);
   const blocks = blocksIn(code, OWNER);
   const types = blocksIn(code, TYPE_BODY);
   const declared = [...code.matchAll(DECLARED)].flatMap(({ 0: found, 1: exported, 2: keyword = '', 3: name = '', index }) => {

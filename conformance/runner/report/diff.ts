@@ -1,7 +1,8 @@
 /** A structural diff of TLA+ values. It descends into two values for as long as they have the same shape. */
 
-import { type Heap, isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../../checker/index.ts';
-import { elementsOf, explicit } from '../compare/tla.ts';
+import { elementsOf, type Heap, isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../../checker/index.ts';
+import { functionEntries, recordEntries } from '../../traces/index.ts';
+import { explicit } from '../compare/tla.ts';
 
 /** One difference. `left` and `right` are heap ids; a side that has no value at this path is undefined. */
 export interface Difference {
@@ -41,9 +42,8 @@ function collect(heap: Heap, path: string, left: number, right: number, out: Dif
   const kind = heap.kind(left);
   if (kind === heap.kind(right)) {
     if (kind === K_SET) return collectElements(heap, path, left, right, out);
-    if (kind === K_SEQ) return collectItems(heap, path, left, right, out);
-    if ((kind === K_FN || kind === K_REC) && heap.domain(left) === heap.domain(right)) return collectEntries(heap, path, left, right, out);
-    if (kind === K_FN) return collectKeys(heap, path, left, right, out);
+    const isSameRecordShape = kind === K_REC && heap.domain(left) === heap.domain(right);
+    if (kind === K_SEQ || kind === K_FN || isSameRecordShape) return collectEntries(heap, path, left, right, out);
   }
   out.push({ path, left, right, element: false });
 }
@@ -53,34 +53,16 @@ function collectElements(heap: Heap, path: string, left: number, right: number, 
   for (const x of elementsOf(heap, right)) if (!heap.has(left, x)) out.push({ path, left: undefined, right: x, element: true });
 }
 
-function collectItems(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
-  const [m, n] = [heap.len(left), heap.len(right)];
-  for (let i = 0; i < Math.max(m, n); i++) {
-    const item = `${path}[${i + 1}]`;
-    if (i >= m) out.push({ path: item, left: undefined, right: heap.fnValue(right, i), element: false });
-    else if (i >= n) out.push({ path: item, left: heap.fnValue(left, i), right: undefined, element: false });
-    else collect(heap, item, heap.fnValue(left, i), heap.fnValue(right, i), out);
-  }
-}
-
-/** Compares functions with different domains, such as a bag before and after it gains an element. */
-function collectKeys(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
-  const entries = (f: number): ReadonlyMap<number, number> =>
-    new Map(heap.shapeFields(heap.domain(f)).map((key, i) => [key, heap.fnValue(f, i)]));
-  const [before, after] = [entries(left), entries(right)];
+/** The domains may differ, as for a bag before and after it gains an element. */
+function collectEntries(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
+  const before = new Map(functionEntries(heap, left));
+  const after = new Map(functionEntries(heap, right));
   for (const key of new Set([...before.keys(), ...after.keys()])) {
-    const entry = `${path}[${heap.toText(key)}]`;
+    const entry = path + selectorText(heap, key, heap.kind(left) === K_REC);
     const [a, b] = [before.get(key), after.get(key)];
     if (a !== undefined && b !== undefined) collect(heap, entry, a, b, out);
     else out.push({ path: entry, left: a, right: b, element: false });
   }
-}
-
-function collectEntries(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
-  heap.shapeFields(heap.domain(left)).forEach((key, i) => {
-    const entry = path + selectorText(heap, key, heap.kind(left) === K_REC);
-    collect(heap, entry, heap.fnValue(left, i), heap.fnValue(right, i), out);
-  });
 }
 
 /** Field names that specifications commonly use for a message's receiver, sender and type. */
@@ -91,8 +73,7 @@ const TYPE = /^m?(type|kind)$/i;
 /** Returns the receiver of a message, or undefined if the value is not a record with a receiver field. */
 export function receiverOf(heap: Heap, message: number): number | undefined {
   if (heap.kind(message) !== K_REC) return undefined;
-  const at = heap.shapeFields(heap.domain(message)).findIndex((field) => RECEIVER.test(heap.strVal(field)));
-  return at < 0 ? undefined : heap.fnValue(message, at);
+  return recordEntries(heap, message).find(([name]) => RECEIVER.test(name))?.[1];
 }
 
 /** Formats a string, without quotes if it is a single word. */
@@ -108,9 +89,7 @@ function nameText(heap: Heap, string: number): string {
 export function messageText(heap: Heap, message: number, actor: number | undefined): string | undefined {
   const to = receiverOf(heap, message);
   if (to === undefined) return undefined;
-  const fields = heap
-    .shapeFields(heap.domain(message))
-    .map((field, i) => ({ name: nameText(heap, field), value: heap.fnValue(message, i) }));
+  const fields = functionEntries(heap, message).map(([field, value]) => ({ name: nameText(heap, field), value }));
   const from = fields.find(({ name }) => SENDER.test(name));
   const type = fields.find(({ name, value }) => TYPE.test(name) && heap.kind(value) === K_STR);
   const sender = from?.value ?? actor;

@@ -219,7 +219,8 @@ function scoreText(mutants: readonly MutantRow[]): string {
     const own = mutants.filter((m) => m.control === control);
     return [own.filter(isWanted).length, own.length];
   };
-  const [[caught, bugs], [known, controls]] = [score(false), score(true)];
+  const [caught, bugs] = score(false);
+  const [known, controls] = score(true);
   const others = controls === 0 ? '' : `; ${known} of ${counted(controls, 'control')} (harmless changes) found identical`;
   return `${caught} of ${counted(bugs, 'bug')} caught${others}`;
 }
@@ -288,8 +289,6 @@ interface Row {
 
 function diagram(way: SpaceTime): Html {
   const steps = way.steps.slice(0, STEPS);
-  const [first] = steps;
-  if (first === undefined) return NOTHING;
   const rows = rowsOf(way, steps);
   const last = rows.at(-1);
   const height = last === undefined ? 0 : last.y + last.lines.length * LINE + 8;

@@ -3,11 +3,11 @@
  * https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html
  */
 
-import { createHash } from 'node:crypto';
 import { isAbsolute, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { counted, terminalText } from '../../support/index.ts';
+import { sha256 } from '../../support/index-node.ts';
 import { isAddress, type Place, problemsOf, RULES, type RuleId, type Run, type SharedProblem, type TraceStep } from './finding.ts';
 import { shortened } from './github.ts';
 
@@ -103,7 +103,7 @@ function result({ suite, names, problem, isNoted }: SharedProblem): unknown {
   const { rule, message, places, trace, details, explorer } = problem;
   const properties = { ...(details === '' ? {} : { details: shortened(details) }), ...(explorer === undefined ? {} : { explorer }) };
   const [first, ...others] = places.slice(0, MAX.locations);
-  const identity = fingerprint([rule, suite, ...names]);
+  const identity = sha256(JSON.stringify([rule, suite, ...names])).slice(0, 32);
   return {
     ruleId: rule,
     ruleIndex: ruleIds.indexOf(rule),
@@ -143,8 +143,4 @@ function location({ file, line = 1, column }: Place, role?: string): Readonly<Re
 function artifact(file: string): unknown {
   if (isAbsolute(file)) return { uri: pathToFileURL(file).href };
   return { uri: file.split(sep).map(encodeURIComponent).join('/'), uriBaseId: ROOT };
-}
-
-function fingerprint(parts: readonly string[]): string {
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 32);
 }

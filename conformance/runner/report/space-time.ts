@@ -1,6 +1,6 @@
 /** Converts a behaviour to a space-time diagram, which shows the process that took each step and the messages between steps. */
-import { type ActionLabel, type Heap, K_FN, K_MODEL, K_SET, K_STR } from '../../checker/index.ts';
-import { elementsOf } from '../compare/tla.ts';
+import { type ActionLabel, elementsOf, type Heap, K_FN, K_MODEL, K_SET, K_STR } from '../../checker/index.ts';
+import { recordEntries } from '../../traces/index.ts';
 import { receiverOf, stateDifferences } from './diff.ts';
 import { differenceLines } from './text.ts';
 
@@ -66,9 +66,8 @@ function processNames(heap: Heap, values: readonly number[]): ReadonlySet<number
 function inFlight(heap: Heap, values: readonly number[], processes: ReadonlySet<number>): ReadonlyMap<number, number> {
   const found = new Map<number, number>();
   for (const value of values) {
-    const kind = heap.kind(value);
-    const set = kind === K_SET ? value : kind === K_FN ? heap.domain(value) : undefined;
-    if (set === undefined || heap.kind(set) !== K_SET) continue;
+    const set = heap.kind(value) === K_FN ? heap.domain(value) : value;
+    if (heap.kind(set) !== K_SET) continue;
     for (const message of elementsOf(heap, set)) {
       const receiver = receiverOf(heap, message);
       if (receiver !== undefined && processes.has(receiver)) found.set(message, receiver);
@@ -105,8 +104,8 @@ function arrows(
     const named = mine.filter(
       ([message, { from }]) => name.includes(nameOf(heap, message)) && parameters.some((p) => p.value === actors[from]),
     );
-    for (const [message, { from }] of taken.length > 0 ? taken : named.length === 1 ? named : [])
-      found.push({ from, to: step, text: nameOf(heap, message) });
+    const received = taken.length === 0 && named.length === 1 ? named : taken;
+    for (const [message, { from }] of received) found.push({ from, to: step, text: nameOf(heap, message) });
     for (const message of before.keys()) if (!now.has(message)) sent.delete(message);
     for (const [message, receiver] of now) if (!before.has(message) && actor !== undefined) sent.set(message, { from: step, receiver });
     before = now;
@@ -116,7 +115,6 @@ function arrows(
 
 /** Returns the type of a message, or the whole message as text if it has no type field. */
 function nameOf(heap: Heap, message: number): string {
-  const at = heap.shapeFields(heap.domain(message)).findIndex((field) => /^m?type$/.test(heap.strVal(field)));
-  const type = at < 0 ? undefined : heap.fnValue(message, at);
+  const type = recordEntries(heap, message).find(([name]) => /^m?type$/.test(name))?.[1];
   return type !== undefined && heap.kind(type) === K_STR ? heap.strVal(type) : heap.toText(message);
 }

@@ -1,9 +1,9 @@
 /** Formats a divergence as a text report, or as a trace for other tools. */
 
-import { type ActionLabel, type Heap, K_SET, type Model } from '../../checker/index.ts';
+import { elementsOf, type Heap, K_SET, type Model } from '../../checker/index.ts';
+import { joinBlocks } from '../../support/index.ts';
 import type { ItfState, ItfTrace } from '../../traces/index.ts';
 import type { Divergence, OmittedStep, PathStep } from '../compare/result.ts';
-import { elementsOf } from '../compare/tla.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
 
 /** Functions that style the parts of a report, for example with colours. The default, `PLAIN`, adds no styling. */
@@ -45,7 +45,7 @@ export function divergenceText(model: ReportModel, divergence: Divergence, place
     style.heading(sentence(divergence.message)),
     divergence.output?.replace(/^/gm, '  ') ?? '',
     pathText(model, divergence.path, places.shortest, style),
-    stateText(model, divergence.path.at(-1), style),
+    stateText(model, divergence.path.at(-1)?.values, style.label('The state there:')),
     ...(divergence.omitted === undefined
       ? [sequenceText(model, divergence, style), outcomeText(model, divergence, style)]
       : omittedText(model, divergence, divergence.omitted, style)),
@@ -53,7 +53,7 @@ export function divergenceText(model: ReportModel, divergence: Divergence, place
     guardsText(places, style),
     placesText(divergence, places),
   ];
-  return `${parts.filter((p) => p !== '').join('\n\n')}\n`;
+  return joinBlocks(parts);
 }
 
 function sentence(text: string): string {
@@ -75,12 +75,11 @@ function pathText(model: ReportModel, path: readonly PathStep[], shortest: boole
   return [style.label(title), ...lines].join('\n');
 }
 
-/** Prints the state at the end of the path. */
-function stateText(model: ReportModel, last: PathStep | undefined, style: ReportStyle): string {
-  if (last === undefined) return '';
+function stateText(model: ReportModel, values: readonly number[] | undefined, title: string): string {
+  if (values === undefined) return '';
   const width = Math.max(...model.variables.map((v) => v.length));
-  const lines = model.variables.map((v, i) => `  ${v.padEnd(width)} = ${wrappedText(model.heap, last.values[i], width + 5)}`);
-  return [style.label('The state there:'), ...lines].join('\n');
+  const lines = model.variables.map((v, i) => `  ${v.padEnd(width)} = ${wrappedText(model.heap, values[i], width + 5)}`);
+  return [title, ...lines].join('\n');
 }
 
 /** Lists the steps that the binding maps the code's step to, and marks which of them the specification can take. */
@@ -134,11 +133,7 @@ function outcomeText(model: ReportModel, divergence: Divergence, style: ReportSt
   const [only, side] = a === undefined ? [b, 'code'] : [a, 'specification'];
   const last = path.at(-1);
   if (only === undefined) return '';
-  if (last === undefined)
-    return stateText(model, { action: undefined, label: undefined, values: only }, style).replace(
-      'The state there',
-      `The state of the ${side}`,
-    );
+  if (last === undefined) return stateText(model, only, style.label(`The state of the ${side}:`));
   return [style.label(`${step}, only in the ${side}:`), ...changeLines(model, last.values, only)].join('\n');
 }
 
@@ -183,9 +178,9 @@ function placesText(divergence: Divergence, places: ReportPlaces): string {
 export function differenceLines({ heap }: ReportModel, found: readonly Difference[], actor?: number): readonly string[] {
   return found.map(({ path, left, right, element }) => {
     const format = (value: number | undefined): string =>
-      (value === undefined ? undefined : messageText(heap, value, actor)) ?? textOf(heap, value);
+      (value === undefined ? undefined : messageText(heap, value, actor)) ?? valueText(heap, value);
     if (element) return left === undefined ? `${path}: + ${format(right)}` : `${path}: - ${format(left)}`;
-    return `${path}: ${textOf(heap, left)} -> ${textOf(heap, right)}`;
+    return `${path}: ${valueText(heap, left)} -> ${valueText(heap, right)}`;
   });
 }
 
@@ -198,23 +193,23 @@ export function changeLines(model: ReportModel, from: readonly number[], to: rea
 /** Formats one difference, for example `maxBal[a1]: spec 2, code 1`. */
 export function differenceText(heap: Heap, difference: Difference, left: string, right: string): string {
   const { path, element } = difference;
-  if (!element) return `${path}: ${left} ${textOf(heap, difference.left)}, ${right} ${textOf(heap, difference.right)}`;
+  if (!element) return `${path}: ${left} ${valueText(heap, difference.left)}, ${right} ${valueText(heap, difference.right)}`;
   return difference.left === undefined
-    ? `${path}: only in ${right}: ${textOf(heap, difference.right)}`
-    : `${path}: only in ${left}: ${textOf(heap, difference.left)}`;
+    ? `${path}: only in ${right}: ${valueText(heap, difference.right)}`
+    : `${path}: only in ${left}: ${valueText(heap, difference.left)}`;
 }
 
 /** A set that would extend past this column is printed with one element per line. */
 const WIDTH = 100;
 
 function wrappedText(heap: Heap, value: number | undefined, column: number): string {
-  const text = textOf(heap, value);
+  const text = valueText(heap, value);
   if (value === undefined || column + text.length <= WIDTH || heap.kind(value) !== K_SET || heap.size(value) < 2) return text;
   const elements = elementsOf(heap, value).map((x) => heap.toText(x));
   return `{ ${elements.join(`,\n${' '.repeat(column + 2)}`)} }`;
 }
 
-function textOf(heap: Heap, value: number | undefined): string {
+function valueText(heap: Heap, value: number | undefined): string {
   return value === undefined ? 'nothing' : heap.toText(value);
 }
 
@@ -224,10 +219,10 @@ function textOf(heap: Heap, value: number | undefined): string {
  */
 export function divergenceTrace(variables: readonly string[], divergence: Divergence): ItfTrace {
   const { kind, path, spec, code, step, message } = divergence;
-  const states = path.map((p, i) => itfState(i, p.action, p.values));
-  const last = kind === 'initial' ? initialState(spec, code) : kind === 'not-a-stutter' || kind === 'no-sequence' ? undefined : spec[0];
-  if (last !== undefined) states.push(itfState(states.length, step?.action, last));
-  return { vars: variables, states, loop: undefined, description: message };
+  const isSingleStep = kind !== 'not-a-stutter' && kind !== 'no-sequence';
+  const values = kind === 'initial' ? initialState(spec, code) : spec[0];
+  const last = isSingleStep && values !== undefined ? [{ action: step?.action, label: step?.label, values }] : [];
+  return pathTrace(variables, [...path, ...last], message);
 }
 
 /** Returns an initial state that only one side has. */
@@ -237,13 +232,9 @@ function initialState(spec: Divergence['spec'], code: Divergence['code']): reado
 
 /** Converts a path to a trace. */
 export function pathTrace(variables: readonly string[], path: readonly PathStep[], description: string | undefined): ItfTrace {
-  return { vars: variables, states: path.map((p, i) => itfState(i, p.action, p.values)), loop: undefined, description };
+  return { vars: variables, states: path.map(itfState), loop: undefined, description };
 }
 
-function itfState(index: number, action: ActionLabel | undefined, values: readonly number[]): ItfState {
-  return {
-    index,
-    action: action === undefined ? undefined : { name: action.name, parameters: action.parameters.map((p) => p.value) },
-    values,
-  };
+function itfState({ action, values }: PathStep, index: number): ItfState {
+  return { index, action: action && { name: action.name, parameters: action.parameters.map((p) => p.value) }, values };
 }

@@ -19,6 +19,7 @@ import {
 } from '../../checker/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import type { Fields } from '../adapters/contract.ts';
+import { refusingGuards } from '../replay/guards.ts';
 import { type Branch, branchesOf, namesOf } from './branches.ts';
 import { equals, fromJson } from './json.ts';
 import type { FalseGuard } from './result.ts';
@@ -58,7 +59,8 @@ export class Actions {
     const { x, name } = next;
     const root = definition(name, [], x, x.loc);
     const hidden = new Set<OpSym>();
-    [this.model, this.loc] = [model, x.loc];
+    this.model = model;
+    this.loc = x.loc;
     this.branches = branchesOf(x.k === 'call' ? x : { k: 'call', op: root, args: [], loc: x.loc }, hidden);
     // The branches miss some steps of a hidden action, so they could reject a correct line.
     const hiddenNames = new Set([...hidden].map((op) => op.name));
@@ -95,10 +97,7 @@ export class Actions {
       for (const state of states) orUndefined(() => step(state, () => {}));
       const own = this.branches.flatMap(({ actions }) => actions.map(({ op }) => formatLoc(op.loc)));
       const all = (program.coverage() ?? []).flatMap(({ guards }) => guards).filter(({ at }) => !own.includes(at));
-      const failed = all.filter((guard) => guard.true === 0 && guard.false > 0);
-      // A false IF condition only selects the other branch, so it is reported only if no real guard failed.
-      const refusing = failed.some(({ kind }) => kind === 'guard') ? failed.filter(({ kind }) => kind === 'guard') : failed;
-      return [...new Map(refusing.map(({ at, text }) => [at, { at, text }])).values()];
+      return [...new Map(refusingGuards(all).map(({ at, text }) => [at, { at, text }])).values()];
     };
     // Arguments that depend on the state are pinned to the logged values, because a guard may hold for other arguments.
     const { heap, modelValues } = this.model;
@@ -127,7 +126,8 @@ export class Actions {
   /** Compiles the branches of an action, in which the extra variable becomes `<<branch, argument, ...>>`. */
   private compile({ action, parameters }: Call, coverage: boolean, pinned: readonly number[]): Program {
     const { model, loc } = this;
-    const [names, values] = [Object.keys(parameters), new Map(model.values)];
+    const names = Object.keys(parameters);
+    const values = new Map(model.values);
     const sym = { k: 'var', name: '$call', index: model.module.variables.length, loc } as const;
     const formulas = this.branches.flatMap(({ actions, formula }, branch) => {
       const op = (action === undefined ? actions.at(-1) : actions.find(({ name }) => name === action))?.op;

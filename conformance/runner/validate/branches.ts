@@ -3,6 +3,7 @@
  * not enough for a log, because they lose the name and arguments of `Receive` in `\E m \in msgs : Receive(m)`, or below a conjunction.
  */
 import { bodyOf, calledBy, forEachChild, levelOf, type OpSym, type X } from '../../checker/index.ts';
+import { subactionsOf } from '../compare/called.ts';
 
 export interface Branch {
   /** The definitions from the next-state relation inwards. A step of the branch is a step of each of these actions. */
@@ -18,7 +19,8 @@ export function branchesOf(x: X, hidden: Set<OpSym>): readonly Branch[] {
   const inside = (part: X, around: (part: X) => X): readonly Branch[] =>
     branchesOf(part, hidden).map((branch) => ({ ...branch, formula: (edit) => around(branch.formula(edit)) }));
   if (x.k === 'call' && x.op.k === 'op' && x.op.native === undefined && !x.op.recursive && levelOf(x) > 1) {
-    const [op, { name }] = [x.op, x.replaces ?? x.op];
+    const { op } = x;
+    const { name } = x.replaces ?? op;
     for (const arg of x.args) hide(arg.k === 'opArg' ? { ...arg, k: 'call', args: [] } : arg, hidden);
     return branchesOf(bodyOf(op), hidden).map(({ actions, alongside, formula }) => ({
       // In `Send(m) == Channel!Send(m)`, the name means the outer definition.
@@ -42,7 +44,6 @@ function isNamed({ actions }: Branch): boolean {
 
 function partsOf(x: X, inside: (part: X, around: (part: X) => X) => readonly Branch[]): readonly Branch[] {
   const never: X = { k: 'bool', value: false, loc: x.loc };
-  if (x.k === 'let' || (x.k === 'quant' && x.q === 'E')) return inside(x.body, (body) => ({ ...x, body }));
   if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((arg) => inside(arg, (part) => part));
   if (x.k === 'prim' && x.op === '/\\') {
     // The branches of any one conjunct cover all steps, so only conjuncts that contribute a name are split.
@@ -53,17 +54,8 @@ function partsOf(x: X, inside: (part: X, around: (part: X) => X) => readonly Bra
       return own.map((branch) => ({ ...branch, alongside: [...branch.alongside, ...others] }));
     });
   }
-  if (x.k === 'if')
-    return [...inside(x.then, (then) => ({ ...x, then, else: never })), ...inside(x.else, (part) => ({ ...x, then: never, else: part }))];
-  if (x.k !== 'case') return [];
-  const values = [...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])];
-  return values.flatMap((value, i) =>
-    inside(value, (part) => ({
-      ...x,
-      arms: x.arms.map(({ guard }, n) => ({ guard, value: n === i ? part : never })),
-      other: x.other && (i === x.arms.length ? part : never),
-    })),
-  );
+  const { parts, rebuild } = subactionsOf(x);
+  return parts.flatMap((own) => inside(own, (part) => rebuild((other) => (other === own ? part : never))));
 }
 
 function hide(x: X, hidden: Set<OpSym>): void {

@@ -23,7 +23,9 @@ export class Checks {
 
   /** @param overridden the variables that do not have their real values; the set may grow later */
   constructor(model: Model, config: Source, overridden: ReadonlySet<number> = new Set()) {
-    [this.model, this.config, this.overridden] = [model, config, overridden];
+    this.model = model;
+    this.config = config;
+    this.overridden = overridden;
     this.properties = new Properties({ ...model, assumes: [] }, 'identical', undefined);
   }
 
@@ -38,7 +40,8 @@ export class Checks {
   }
 
   atStep(before: State, after: State): Violated | undefined {
-    const [from, to, properties] = [{ values: before }, { values: after }, this.current()];
+    const [from, to] = [{ values: before }, { values: after }];
+    const properties = this.current();
     return named(properties.violated('step', from, to, false) ?? properties.violated('state', from, to, false));
   }
 

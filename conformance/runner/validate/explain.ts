@@ -37,7 +37,8 @@ export class Explainer {
   private readonly network: Network;
 
   constructor(spec: Specification, network: Network) {
-    [this.spec, this.network] = [spec, network];
+    this.spec = spec;
+    this.network = network;
   }
 
   /** Finds the step that matches an event. @param before the process before the event; undefined if it has just started */

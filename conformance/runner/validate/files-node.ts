@@ -3,13 +3,14 @@
 import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { loadModule, usageError } from '../../checker/index.ts';
+import { stopwatch } from '../../support/index.ts';
 import { answerOf, isFolder, type JobContext, type PoolWorker, readLines, reason, runInPool } from '../../support/index-node.ts';
 import type { Fields } from '../adapters/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { foreignConstants, processesIn } from './foreign.ts';
-import { type ObjectLine, objectLines, parsed } from './lines.ts';
-import { commonHeader, isHeader, type Log, type LogSource, ProcessLog } from './log.ts';
+import { type LogSource, objectLines, parsed } from './lines.ts';
+import { commonHeader, isHeader, type Log, ProcessLog } from './log.ts';
 import { OrdinaryLog, type OrdinaryOptions } from './ordinary.ts';
 import type { ValidationResult } from './result.ts';
 import { isTraceModule, Specification } from './specification.ts';
@@ -37,19 +38,14 @@ function findLogs(cwd: string, paths: readonly string[]): readonly string[] {
   });
 }
 
-/** Whether a file contains only white space. As the first read of a pipe, this also saves its contents for the threads. @throws TlaError `usage` */
-export function isEmpty(cwd: string, path: string): boolean {
-  return firstLine(cwd, path) === undefined;
-}
-
+/** The first line that is not blank. As the first read of a pipe, this also saves its contents for the threads. @throws TlaError `usage` */
 function firstLine(cwd: string, path: string): string | undefined {
   for (const line of linesOf(cwd, path)) if (line.trim() !== '') return line;
   return undefined;
 }
 
-/** Opens the log of one process, and reads only one group from it. @throws TlaError `usage` */
-function openLog(cwd: string, path: string, group: number, onNote?: LogSource['onNote']): ProcessLog {
-  return new ProcessLog({ name: path, lines: linesOf(cwd, path), onNote }, group);
+function openLog(cwd: string, path: string, onNote?: LogSource['onNote']): LogSource {
+  return { name: path, lines: linesOf(cwd, path), onNote };
 }
 
 function* linesOf(cwd: string, path: string): Generator<string, void, void> {
@@ -86,7 +82,7 @@ export interface GroupReport extends ValidationResult {
 /** Validates one group, in this thread or in another one. @throws TlaError */
 export async function work(job: GroupJob, { progress, isStopped }: Omit<JobContext<number>, 'send'>): Promise<GroupReport> {
   const { cwd, logs, group, config, library } = job;
-  const started = performance.now();
+  const seconds = stopwatch();
   const files = findSpec(cwd, job.spec, { library, config });
   const notes: string[] = [];
   const onNote = (note: string): void => void notes.push(note);
@@ -94,27 +90,22 @@ export async function work(job: GroupJob, { progress, isStopped }: Omit<JobConte
   const validator =
     job.ordinary === undefined
       ? traceValidator(new Specification(files, job.constants), job, onNote)
-      : new OrdinaryLog(files, { name, lines: linesOf(cwd, name), onNote }, group, job.ordinary);
+      : new OrdinaryLog(files, openLog(cwd, name, onNote), group, job.ordinary);
   const result = validator.run((events) => {
     progress(() => events);
     return isStopped();
   });
-  return { ...result, group, notes, warnings: validator.warnings, seconds: (performance.now() - started) / 1000 };
+  return { ...result, group, notes, warnings: validator.warnings, seconds: seconds() };
 }
 
 /** A validator for one log per process, or for a single log in a foreign format to which all processes write. */
 function traceValidator(specification: Specification, job: GroupJob, onNote: LogSource['onNote']): Validator {
   const { cwd, group, foreign } = job;
-  const open = (path: string): ProcessLog => openLog(cwd, path, group, onNote);
+  const open = (path: string): ProcessLog => new ProcessLog(openLog(cwd, path, onNote), group);
   if (foreign === undefined) return new Validator(specification, job.logs.map(open), group);
   const [path = ''] = job.logs;
   const logs = foreign.map((process): Log => ({ name: path, header: { protocol: '', process, groups: [] }, turns: () => [].values() }));
-  return new Validator(specification, logs, 0, { areWhole: true, foreign: openForeign(cwd, path, onNote), foreignName: path, onNote });
-}
-
-/** The lines of a log in a foreign format. @throws TlaError `usage` */
-function openForeign(cwd: string, path: string, onNote?: LogSource['onNote']): Generator<ObjectLine, void, void> {
-  return objectLines({ name: path, lines: linesOf(cwd, path), onNote });
+  return new Validator(specification, logs, 0, { areWhole: true, foreign: openLog(cwd, path, onNote) });
 }
 
 export interface LogsResult {
@@ -132,7 +123,7 @@ export interface LogsResult {
 }
 
 /** The verdict for all groups together. */
-export function overall(groups: readonly GroupReport[], files?: readonly string[]): Pick<LogsResult, 'verdict' | 'message'> {
+function overall(groups: readonly GroupReport[], files?: readonly string[]): Pick<LogsResult, 'verdict' | 'message'> {
   if (groups.some(({ verdict }) => verdict === 'unexplained')) return { verdict: 'unexplained', message: undefined };
   const incomplete = groups.find(({ verdict }) => verdict === 'incomplete');
   if (incomplete === undefined) return { verdict: 'explained', message: undefined };
@@ -163,7 +154,7 @@ export interface LogsRequest {
 export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   const { cwd, paths, from, config, library } = request;
   const logs = findLogs(cwd, paths);
-  const empty = logs.find((path) => isEmpty(cwd, path));
+  const empty = logs.find((path) => firstLine(cwd, path) === undefined);
   // A server that has written nothing has not started yet.
   if (empty !== undefined)
     return { verdict: 'incomplete', message: `${empty} is empty`, protocol: '', processes: [], spec: request.spec ?? '', groups: [] };
@@ -173,7 +164,7 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   if (Object.values(request.ordinary ?? {}).some((value) => value !== undefined))
     throw usageError('--field, --action, --ignore, --unlogged and --max-states need an ordinary log and --spec, not a trace log or --from');
   if (from !== undefined) return validateForeign(request, logs, from);
-  const { protocol, groups, processes } = commonHeader(logs.map((path) => openLog(cwd, path, 0)));
+  const { protocol, groups, processes } = commonHeader(logs.map((path) => new ProcessLog(openLog(cwd, path), 0)));
   const spec = request.spec ?? packaged(cwd, request.traceSpecifications[protocol]);
   if (spec === undefined) throw usageError(`There is no specification for the logs of ${JSON.stringify(protocol)}; name one with --spec`);
   // The specification or its configuration may be a pipe, which has to be read before the threads start.
@@ -200,7 +191,7 @@ async function validateForeign(request: LogsRequest, logs: readonly string[], fo
   const files = findSpec(cwd, spec, { library, config });
   if (loadModule(files.spec, files.read).lookup('TraceNames') === undefined)
     throw usageError(`${spec} cannot interpret the lines of a log, because it does not define TraceNames`);
-  const processes = processesIn(new Specification(files, foreignConstants([])), openForeign(cwd, log));
+  const processes = processesIn(new Specification(files, foreignConstants([])), objectLines(openLog(cwd, log)));
   const job = { cwd, logs, spec, config, library, group: 0, constants: foreignConstants(processes), foreign: processes };
   const groups = await validateAll([job], request);
   return { ...overall(groups), protocol: format, processes, spec, groups };

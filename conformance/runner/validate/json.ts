@@ -1,9 +1,9 @@
 /** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
 
-import { type Heap, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../../checker/index.ts';
-import { recordOf, scalarOf, sequenceOf } from '../../traces/index.ts';
+import { elementsOf, type Heap, K_FN, K_LONG, K_REC, K_SEQ, K_SET, sequenceOf } from '../../checker/index.ts';
+import { pairUp } from '../../support/index.ts';
+import { functionEntries, recordEntries, recordOf, scalarOf, sequenceItems } from '../../traces/index.ts';
 import { isFields, isList, type Json } from '../adapters/contract.ts';
-import { elementsOf } from '../compare/tla.ts';
 
 /** JSON text that does not depend on the order of keys. */
 export function sortedJson(x: Json): string {
@@ -22,30 +22,16 @@ export function fromJson(heap: Heap, x: Json, modelValues?: ReadonlySet<string>)
   if (typeof x === 'boolean') return x ? 2 : 0;
   if (x === null) return heap.str('null');
   if (isFields(x)) return recordOf(heap, new Map(Object.entries(x).map(([name, y]) => [name, fromJson(heap, y, modelValues)])));
-  return sequenceOf(
-    heap,
-    x.map((y) => fromJson(heap, y, modelValues)),
-  );
+  const items = x.map((y) => fromJson(heap, y, modelValues));
+  return sequenceOf(heap, items);
 }
 
-/** Converts a TLA+ value to JSON. */
+/** Converts a TLA+ value to JSON. Fields are sorted by name, so that reports are the same in every run. */
 export function toJson(heap: Heap, id: number): Json {
-  switch (heap.kind(id)) {
-    case K_SET:
-      return elementsOf(heap, id).map((e) => toJson(heap, e));
-    case K_SEQ:
-    case K_LONG:
-      return Array.from({ length: heap.len(id) }, (_, i) => toJson(heap, heap.at(id, i + 1)));
-    case K_REC:
-      return recordJson(heap, id);
-    default:
-      return scalarOf(heap, id) ?? heap.toText(id);
-  }
-}
-
-/** The fields are sorted by name, so that reports are the same in every run. */
-function recordJson(heap: Heap, id: number): Json {
-  const fields = heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), toJson(heap, heap.fnValue(id, i))] as const);
+  if (heap.kind(id) === K_SET) return elementsOf(heap, id).map((e) => toJson(heap, e));
+  if (heap.isSeq(id)) return sequenceItems(heap, id).map((item) => toJson(heap, item));
+  if (heap.kind(id) !== K_REC) return scalarOf(heap, id) ?? heap.toText(id);
+  const fields = recordEntries(heap, id).map(([name, value]) => [name, toJson(heap, value)] as const);
   return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
@@ -77,28 +63,20 @@ export function equals(heap: Heap, x: Json, id: number): boolean {
     return x === null ? /^(nil|null|none)$/i.test(String(scalarOf(heap, id))) : x === scalarOf(heap, id);
   if (x === null || typeof x !== 'object') return false;
   if (isSequence && isList(x)) return x.length === heap.len(id) && x.every((y, i) => equals(heap, y, heap.at(id, i + 1)));
-  const keys = isSequence ? Array.from({ length: heap.len(id) }, (_, i) => heap.int(i + 1)) : heap.shapeFields(heap.domain(id));
   const fields = new Map(Object.entries(x));
-  return (
-    fields.size === keys.length &&
-    keys.every((key, i) => {
-      const name = String(scalarOf(heap, key) ?? heap.toText(key));
-      const y = fields.get(name);
-      return y !== undefined && fields.delete(name) && equals(heap, y, heap.fnValue(id, i));
-    })
-  );
+  if (fields.size !== heap.fnSize(id)) return false;
+  return functionEntries(heap, id).every(([key, value]) => {
+    const name = String(scalarOf(heap, key) ?? heap.toText(key));
+    const y = fields.get(name);
+    return y !== undefined && fields.delete(name) && equals(heap, y, value);
+  });
 }
 
 /** A repeated element does not match, although two records of the set may differ only in omitted fields. */
 function matchesSet(heap: Heap, x: readonly Json[], set: number, isSame: typeof matches): boolean {
   const n = heap.size(set);
   if (x.length !== n || (x.some((y) => typeof y === 'object') && new Set(x.map(sortedJson)).size < n)) return false;
-  const left = [...elementsOf(heap, set)];
-  return x.every((y) => {
-    const at = left.findIndex((e) => isSame(heap, y, e));
-    if (at >= 0) left.splice(at, 1);
-    return at >= 0;
-  });
+  return pairUp(x, elementsOf(heap, set), (y, element) => isSame(heap, y, element));
 }
 
 function matchesField(heap: Heap, x: Json, record: number, name: string): boolean {
@@ -121,17 +99,10 @@ export function keyOfJson(x: Json): string {
 
 /** Returns the key of a TLA+ value, to compare with `keyOfJson`. */
 export function keyOfValue(heap: Heap, id: number): string {
-  switch (heap.kind(id)) {
-    case K_SET:
-      return listKey(elementsOf(heap, id).map((e) => keyOfValue(heap, e)));
-    case K_SEQ:
-    case K_LONG:
-      return listKey(Array.from({ length: heap.len(id) }, (_, i) => keyOfValue(heap, heap.at(id, i + 1))));
-    case K_REC:
-      return recordKey(heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), keyOfValue(heap, heap.fnValue(id, i))]));
-    default:
-      return String(scalarOf(heap, id) ?? heap.toText(id));
-  }
+  if (heap.kind(id) === K_SET) return listKey(elementsOf(heap, id).map((e) => keyOfValue(heap, e)));
+  if (heap.isSeq(id)) return listKey(sequenceItems(heap, id).map((item) => keyOfValue(heap, item)));
+  if (heap.kind(id) === K_REC) return recordKey(recordEntries(heap, id).map(([name, value]) => [name, keyOfValue(heap, value)]));
+  return String(scalarOf(heap, id) ?? heap.toText(id));
 }
 
 function listKey(keys: readonly string[]): string {

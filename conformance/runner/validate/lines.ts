@@ -1,7 +1,7 @@
 /** Parses the lines of a log as JSON objects. Only a line that a crash truncated is skipped, and each skipped line gets a note. */
 
 import { type TlaError, usageError } from '../../checker/index.ts';
-import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
+import { attempt, GZIP, hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
 import { type Fields, isFields, type Json } from '../adapters/contract.ts';
 
 export interface LogSource {
@@ -27,9 +27,6 @@ interface Format {
   /** Returns the relevant fields of a line that does not need full parsing. */
   shortcut?(text: string): Fields | undefined;
 }
-
-/** A gzip file begins with the bytes 1F 8B. */
-const GZIP = '\u001f\udc8b';
 
 /** @throws TlaError `usage` for a malformed line */
 export function* objectLines({ name, lines, onNote }: LogSource, format: Format = {}): Generator<ObjectLine, void, void> {
@@ -62,12 +59,8 @@ export function* objectLines({ name, lines, onNote }: LogSource, format: Format 
 }
 
 export function parsed(text: string): Fields | undefined {
-  try {
-    const x: Json = JSON.parse(text);
-    return isFields(x) ? x : undefined;
-  } catch {
-    return undefined;
-  }
+  const x = attempt((): Json => JSON.parse(text));
+  return isFields(x) ? x : undefined;
 }
 
 /** Returns true if the text opens an object and never closes it, or contains only the zero bytes that a power failure can leave. */

@@ -5,8 +5,6 @@ import { type Fields, isFields } from '../adapters/contract.ts';
 import { sortedJson, union } from './json.ts';
 import { type LogSource, objectLines, parsed } from './lines.ts';
 
-export type { LogSource };
-
 /** The first line of a log, and of each part that was written after a restart. */
 interface Header {
   readonly protocol: string;
@@ -222,7 +220,8 @@ export function commonHeader(logs: readonly ProcessLog[]): CommonHeader {
   if (first === undefined) throw usageError('there are no logs');
   const names = namesIn(logs, first.header.groups.length);
   const withNames = (header: Header): readonly Fields[] => header.groups.map((constants, g) => ({ ...constants, ...names[g] }));
-  const [{ protocol }, groups] = [first.header, withNames(first.header)];
+  const { protocol } = first.header;
+  const groups = withNames(first.header);
   const constants = sortedJson([protocol, groups]);
   logs.forEach(({ name, header }, n) => {
     const same = logs.findIndex((log) => log.header.process === header.process);

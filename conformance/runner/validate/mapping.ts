@@ -49,7 +49,9 @@ export class Mapping {
       if (!names.includes(name)) throw usageError(`--field: ${name} is neither a variable nor a parameter${suggestion(name, names)}`);
     for (const name of options.action?.values() ?? [])
       if (name !== '' && !actions.has(name)) throw usageError(`--action: ${name} is not an action${suggestion(name, [...actions.keys()])}`);
-    [this.options, this.variables, this.actions] = [options, variables, actions];
+    this.options = options;
+    this.variables = variables;
+    this.actions = actions;
     this.unmapped = names.filter((name) => options.field?.has(name) !== true);
     this.paths = [...(options.field?.values() ?? [])];
   }

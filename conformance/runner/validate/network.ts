@@ -2,7 +2,7 @@
 import { type Heap, spread } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Fields } from '../adapters/contract.ts';
-import { fromJson, keyOfJson, keyOfValue, matches } from './json.ts';
+import { fieldOf, fromJson, keyOfJson, keyOfValue, matches } from './json.ts';
 
 /** A sent message that differs from a logged one in exactly one field. */
 export interface Near {
@@ -35,7 +35,8 @@ export class Network {
   private readonly assumed: Map<Fields, number> = new Map();
 
   constructor(heap: Heap, forgotten: Forgotten = new Forgotten()) {
-    [this.heap, this.forgotten] = [heap, forgotten];
+    this.heap = heap;
+    this.forgotten = forgotten;
   }
 
   add(message: number): void {
@@ -61,8 +62,8 @@ export class Network {
     for (const message of [...this.messages].reverse()) {
       const others = Object.keys(logged).filter((name) => !matches(heap, { [name]: logged[name] ?? null }, message));
       const [field = ''] = others;
-      const at = heap.fieldPos(heap.domain(message), heap.str(field));
-      if (others.length === 1 && at >= 0) return { message, field, value: heap.toText(heap.fnValue(message, at)) };
+      const value = fieldOf(heap, message, field);
+      if (others.length === 1 && value !== undefined) return { message, field, value: heap.toText(value) };
     }
     return undefined;
   }
@@ -120,13 +121,11 @@ export class Network {
   }
 
   private indexFor(fields: readonly string[]): Index {
-    const name = fields.join();
-    const known = this.indexes.get(name);
-    if (known !== undefined) return known;
-    const index: Index = { fields, question: this.forgotten.questionBy(fields), places: new Map(), known: new Map() };
-    this.indexes.set(name, index);
-    for (const m of this.messages) this.enter(index, m);
-    return index;
+    return getOrCompute(this.indexes, fields.join(), () => {
+      const index: Index = { fields, question: this.forgotten.questionBy(fields), places: new Map(), known: new Map() };
+      for (const m of this.messages) this.enter(index, m);
+      return index;
+    });
   }
 
   private enter(index: Index, message: number): void {
@@ -186,8 +185,7 @@ class Forgotten {
 
   /** Records that a message with these fields was forgotten. */
   addShape(fields: readonly string[]): void {
-    const name = fields.join();
-    if (!this.shapes.has(name)) this.shapes.set(name, new Set(fields));
+    this.shapes.set(fields.join(), new Set(fields));
   }
 
   /** Returns the question for these fields, creating it if necessary. */

@@ -16,26 +16,20 @@ export class RelativeTimes {
   of(data: Fields): Fields {
     if (this.fields.size === 0) return data;
     if (this.origin === undefined) {
-      const times = this.timesIn(data, false);
+      const times: number[] = [];
+      this.mapTimes(data, (time) => times.push(time));
       if (times.length > 0) this.origin = Math.min(...times);
     }
-    return this.shiftedFields(data);
+    return this.mapTimes(data, (time) => time - (this.origin ?? 0));
   }
 
-  private timesIn(x: Json, isTime: boolean): readonly number[] {
-    if (isFields(x)) return Object.entries(x).flatMap(([name, y]) => this.timesIn(y, this.fields.has(name)));
-    if (Array.isArray(x)) return x.flatMap((y) => this.timesIn(y, isTime));
-    return isTime && isShifted(x) ? [x] : [];
-  }
-
-  private shiftedFields(data: Fields): Fields {
-    return Object.fromEntries(Object.entries(data).map(([name, y]) => [name, this.shifted(y, this.fields.has(name))]));
-  }
-
-  private shifted(x: Json, isTime: boolean): Json {
-    if (isFields(x)) return this.shiftedFields(x);
-    if (Array.isArray(x)) return x.map((y) => this.shifted(y, isTime));
-    return isTime && isShifted(x) ? x - (this.origin ?? 0) : x;
+  private mapTimes(data: Fields, f: (time: number) => number): Fields {
+    const mapped = (x: Json, isTime: boolean): Json => {
+      if (isFields(x)) return this.mapTimes(x, f);
+      if (Array.isArray(x)) return x.map((y) => mapped(y, isTime));
+      return isTime && isShifted(x) ? f(x) : x;
+    };
+    return Object.fromEntries(Object.entries(data).map(([name, y]) => [name, mapped(y, this.fields.has(name))]));
   }
 }
 

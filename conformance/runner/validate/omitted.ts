@@ -1,8 +1,8 @@
 /** Finds the changes that a line leaves out. A line may omit a variable or a nested field only if it is unchanged, or if the log never shows it. */
-import { type Heap, K_LONG, K_REC, K_SEQ, K_SET } from '../../checker/index.ts';
+import { elementsOf, type Heap, K_REC, K_SET } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
+import { recordEntries } from '../../traces/index.ts';
 import { type Fields, isFields, isList, type Json } from '../adapters/contract.ts';
-import { elementsOf } from '../compare/tla.ts';
 import { fieldOf, matches } from './json.ts';
 
 /** The fields that a log has shown since its process started, at any depth. All elements of an array share one entry. */
@@ -33,7 +33,7 @@ export function omittedChanges(heap: Heap, x: Json, value: number, old: number |
     const isShown = (e: number): boolean => known.has(e) || x.some((y) => matches(heap, y, e) && inElement(y, e).length === 0);
     return elementsOf(heap, value).every(isShown) ? [] : [['', value]];
   }
-  const length = old !== undefined && isSequence(heap, old) ? heap.len(old) : 0;
+  const length = old !== undefined && heap.isSeq(old) ? heap.len(old) : 0;
   return x.flatMap((y, i) =>
     below(`[${i + 1}]`, inElement(y, heap.at(value, i + 1), old !== undefined && i < length ? heap.at(old, i + 1) : undefined)),
   );
@@ -42,19 +42,14 @@ export function omittedChanges(heap: Heap, x: Json, value: number, old: number |
 function inRecord(heap: Heap, x: Fields, record: number, old: number | undefined, shown: ShownFields | undefined): readonly Omitted[] {
   // The empty function is a sequence.
   const hadFields = old !== undefined && (heap.kind(old) === K_REC || old === heap.emptySeq);
-  return heap.shapeFields(heap.domain(record)).flatMap((field, i) => {
-    const [name, value] = [heap.strVal(field), heap.fnValue(record, i)];
-    const before = old === undefined ? undefined : fieldOf(heap, old, name);
+  return recordEntries(heap, record).flatMap(([name, value]) => {
+    const before = fieldOf(heap, old, name);
     if (value === before) return [];
     if (Object.hasOwn(x, name)) return below(`.${name}`, omittedChanges(heap, x[name] ?? null, value, before, shown?.get(name)));
     // A log cannot have hidden a field that did not exist. So it must show a new key, and something of a new record.
     const isNew = hadFields ? before === undefined : Object.keys(x).length === 0;
     return isNew || shown?.has(name) === true ? [[`.${name}`, value]] : [];
   });
-}
-
-function isSequence(heap: Heap, value: number): boolean {
-  return heap.kind(value) === K_SEQ || heap.kind(value) === K_LONG;
 }
 
 function below(step: string, found: readonly Omitted[]): readonly Omitted[] {

@@ -61,7 +61,10 @@ export class OrdinaryLog {
 
   /** @throws TlaError if the specification or an option is invalid */
   constructor(files: SpecificationFiles, log: LogSource, group: number, options: OrdinaryOptions) {
-    [this.files, this.log, this.group, this.options] = [files, log, group, options];
+    this.files = files;
+    this.log = log;
+    this.group = group;
+    this.options = options;
     [this.actions, this.checks] = this.load();
     const { model, parameters } = this.actions;
     this.variables = model.module.variables.map(({ name }) => name);
@@ -188,7 +191,8 @@ export class OrdinaryLog {
     const limit = this.options.maxStates ?? MAX_CANDIDATES;
     const key = candidate.state.join();
     const known = all.get(key);
-    const [isClean, violation] = [candidate.isClean || known?.isClean === true, known?.violation ?? candidate.violation];
+    const isClean = candidate.isClean || known?.isClean === true;
+    const violation = known?.violation ?? candidate.violation;
     all.set(key, { state: candidate.state, isClean, violation });
     if (this.checks.error !== undefined) throw this.unknown(undefined, `cannot be checked, because ${this.checks.error}`);
     if (all.size > limit)
@@ -239,12 +243,11 @@ export class OrdinaryLog {
   }
 
   private load(): readonly [Actions, Checks] {
-    const { spec, config, read } = this.files;
-    const model = modelOf({ module: spec, config, read }, new Set());
+    const model = modelOf(this.files, new Set());
     // Every heap must order names alike, because values move between them.
     model.heap.sealNames();
     this.renewAt = model.heap.count + (this.options.garbage ?? LIMITS.garbage);
-    return [new Actions(model), new Checks(model, config)];
+    return [new Actions(model), new Checks(model, this.files.config)];
   }
 
   /** Copies the candidates to a fresh heap, so that unused values are freed. */

@@ -18,24 +18,27 @@
 
 import {
   compileProgram,
+  elementsOf,
+  type GuardCoverage,
   Heap,
   initialStatesOf,
   loadModel,
   loadModule,
   type Model,
   type ModuleReader,
+  orUndefined,
   type Program,
   plainLayout,
-  type Source,
-  TlaError,
+  setOf,
   usageError,
 } from '../../checker/index.ts';
-import { recordOf, setOf } from '../../traces/index.ts';
+import { recordEntries, recordOf } from '../../traces/index.ts';
 import { type Fields, isFields, type Json } from '../adapters/contract.ts';
-import { elementsOf } from '../compare/tla.ts';
+import type { SpecificationFiles } from '../project/subject.ts';
 import { fromJson, toJson } from './json.ts';
 import type { Event } from './log.ts';
-import type { FalseGuard } from './result.ts';
+
+export type { SpecificationFiles };
 
 const STEP = 'TraceStep';
 const GIVEN = 'TraceGiven';
@@ -66,19 +69,6 @@ export interface Step {
   readonly violated: readonly string[];
 }
 
-/** A guard, with how often it was true and false while a line was evaluated. */
-export interface CountedGuard extends FalseGuard {
-  readonly true: number;
-  readonly false: number;
-}
-
-/** The files of a specification. */
-export interface SpecificationFiles {
-  readonly spec: Source;
-  readonly config: Source;
-  readonly read: ModuleReader;
-}
-
 const NAME = 'TraceRun';
 
 /** Formats JSON as a TLA+ expression. */
@@ -98,15 +88,8 @@ export function isTraceModule({ spec, read }: SpecificationFiles): boolean {
   return module.lookup(STEP) !== undefined && module.lookup('Header') !== undefined;
 }
 
-/** The sources of one group's model: a generated root module, its configuration, and a reader for the modules that it extends. */
-interface Sources {
-  readonly module: Source;
-  readonly config: Source;
-  readonly read: ModuleReader;
-}
-
 /** Generates the root module and configuration that set `Header` to a group's constants. */
-function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): Sources {
+function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): SpecificationFiles {
   // A pipe's path does not contain the module's name, so the module is parsed to find it.
   const name = spec.path.endsWith('.tla') ? spec.path.replace(/^.*[\\/]|\.tla$/g, '') : loadModule(spec, read).name;
   const text = `---- MODULE ${NAME} ----\nEXTENDS ${name}\nTheHeader == ${expression(header)}\n====\n`;
@@ -116,14 +99,14 @@ function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): 
     [NAME, module],
   ]);
   return {
-    module,
+    spec: module,
     config: { path: config.path, text: `${config.text}\nCONSTANT Header <- TheHeader\n` },
     read: (wanted, from) => own.get(wanted) ?? read(wanted, from),
   };
 }
 
 /** @param texts receives the text of each module that is read */
-export function modelOf({ module, config, read }: Sources, texts: Set<string>): Model {
+export function modelOf({ spec, config, read }: SpecificationFiles, texts: Set<string>): Model {
   const heap = new Heap();
   // Use the heap's representation for long sequences, because the logs of real servers grow long.
   heap.lists = true;
@@ -132,14 +115,14 @@ export function modelOf({ module, config, read }: Sources, texts: Set<string>): 
     if (found !== undefined) texts.add(found.text);
     return found;
   };
-  return loadModel(module, config, remembering, heap);
+  return loadModel(spec, config, remembering, heap);
 }
 
 export class Specification {
   readonly heap: Heap;
   readonly initial: State;
   readonly model: Model;
-  readonly sources: Sources;
+  readonly sources: SpecificationFiles;
   /** The variables whose values `TraceGiven` or `TraceKept` has changed so far. */
   readonly overridden: Set<number> = new Set();
   private readonly files: SpecificationFiles;
@@ -160,9 +143,10 @@ export class Specification {
 
   /** @throws TlaError if the specification is invalid or lacks a required definition */
   constructor(files: SpecificationFiles, header: Fields) {
-    [this.files, this.header] = [files, header];
+    this.files = files;
+    this.header = header;
     this.sources = sourcesOf(files, header);
-    this.texts = new Set([this.sources.module.text, files.config.text]);
+    this.texts = new Set([this.sources.spec.text, files.config.text]);
     const model = modelOf(this.sources, this.texts);
     const { variables } = model.module;
     this.model = model;
@@ -174,7 +158,7 @@ export class Specification {
     if (first === undefined || others.length > 0)
       throw usageError(`${files.spec.path} must have one initial state; it has ${others.length + (first === undefined ? 0 : 1)}`);
     this.initial = first;
-    this.listen(this.program);
+    this.listen();
     // Fix the order of names now, because values later move to a new heap (`renewed`) that meets the logs' strings in another order.
     this.heap.sealNames();
   }
@@ -220,8 +204,8 @@ export class Specification {
     return compileProgram(this.model, plainLayout(this.model.module), { calls, coverage });
   }
 
-  private listen(program: Program): void {
-    program.setSink({ action: -1, steps: false, offer: () => true, take: () => this.take() });
+  private listen(): void {
+    this.program.setSink({ action: -1, steps: false, offer: () => true, take: () => this.take() });
   }
 
   /**
@@ -244,23 +228,17 @@ export class Specification {
   }
 
   /** Like `steps`, but returns how often each guard was true and false. */
-  guards(state: State, process: number, event: Event, message: number | undefined): readonly CountedGuard[] {
+  guards(state: State, process: number, event: Event, message: number | undefined): readonly GuardCoverage[] {
     const { program } = this;
     this.counting ??= this.compile(true);
     this.counting.guardCounts?.fill(0);
     this.program = this.counting;
-    this.listen(this.program);
-    try {
-      this.steps(state, process, event, message);
-    } catch (error) {
-      if (!(error instanceof TlaError)) throw error;
-    }
+    this.listen();
+    orUndefined(() => this.steps(state, process, event, message));
     this.program = program;
     const guards = this.counting.coverage()?.flatMap((action) => action.guards) ?? [];
     // Conditions that only select a branch, such as the dispatch on the action's name, are left out.
-    return guards
-      .filter(({ kind }) => kind === 'guard')
-      .map(({ at, text, ...counts }) => ({ at, text, true: counts.true, false: counts.false }));
+    return guards.filter(({ kind }) => kind === 'guard');
   }
 
   /** Evaluates a definition in a state, with a JSON argument and a JSON result. */
@@ -287,14 +265,13 @@ export class Specification {
 
   /** Returns the state with the variables in a record replaced by the record's values. */
   private replaced(state: State, record: number, definition: string): State {
-    const { heap } = this;
     const changed = [...state];
-    heap.shapeFields(heap.domain(record)).forEach((name, n) => {
-      const at = this.variables.get(heap.strVal(name));
-      if (at === undefined) throw usageError(`${definition} gives a value to ${heap.strVal(name)}, which is not a variable`);
-      changed[at] = heap.fnValue(record, n);
-      if (changed[at] !== state[at]) this.overridden.add(at);
-    });
+    for (const [name, value] of recordEntries(this.heap, record)) {
+      const at = this.variables.get(name);
+      if (at === undefined) throw usageError(`${definition} gives a value to ${name}, which is not a variable`);
+      changed[at] = value;
+      if (value !== state[at]) this.overridden.add(at);
+    }
     return changed;
   }
 
@@ -323,9 +300,7 @@ export class Specification {
     const { heap, program } = this;
     const holds = this.has(PROPERTIES) ? program.value(PROPERTIES, process) : this.allHold;
     if (this.allHold === holds) return [];
-    const names = heap
-      .shapeFields(heap.domain(holds))
-      .flatMap((name, n) => (heap.boolVal(heap.fnValue(holds, n)) ? [] : [heap.strVal(name)]));
+    const names = recordEntries(heap, holds).flatMap(([name, value]) => (heap.boolVal(value) ? [] : [name]));
     if (names.length === 0) this.allHold = holds;
     return names;
   }

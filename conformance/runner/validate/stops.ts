@@ -34,7 +34,8 @@ export class Stuck extends Error {
   readonly why: Why;
   constructor(at: Unexplained, why: Why) {
     super(at.message);
-    [this.at, this.why] = [at, why];
+    this.at = at;
+    this.why = why;
   }
 }
 

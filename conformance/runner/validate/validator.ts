@@ -12,7 +12,7 @@ import { Checks } from './checks.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
 import { eventName, foreignTurn, timeFields } from './foreign.ts';
 import { matches } from './json.ts';
-import type { ObjectLine } from './lines.ts';
+import { type LogSource, type ObjectLine, objectLines } from './lines.ts';
 import type { Event, Log, Turn } from './log.ts';
 import { type Near, Network } from './network.ts';
 import { numberProblem, RelativeTimes } from './numbers.ts';
@@ -61,24 +61,12 @@ interface Reached {
 
 export interface ValidatorOptions extends Limits {
   /** True if the logs are complete, so a message that they do not send was never sent. A killed server's log may lack its last lines. */
-  readonly areWhole: boolean;
-  /** The lines of a log in another format, which all processes share. */
-  readonly foreign: Iterator<ObjectLine, void, void> | undefined;
-  readonly foreignName: string;
+  readonly areWhole?: boolean;
+  /** A log in another format, which all processes share. */
+  readonly foreign?: LogSource;
   /** Called for each explained event, in the order of the behaviour that is found. */
-  readonly onExplained: ((explained: ExplainedEvent) => void) | undefined;
-  /** Receives notes about skipped lines. */
-  readonly onNote: ((note: string) => void) | undefined;
+  readonly onExplained?: ((explained: ExplainedEvent) => void) | undefined;
 }
-
-const OPTIONS: ValidatorOptions = {
-  ...LIMITS,
-  areWhole: false,
-  foreign: undefined,
-  foreignName: '',
-  onExplained: undefined,
-  onNote: undefined,
-};
 
 /** When all processes are blocked, each runs at most this many more turns to find out which one is at fault. */
 const MAX_TRIAL_TURNS = 1000;
@@ -111,8 +99,10 @@ export class Validator {
   private received: WeakMap<Turn, number> = new WeakMap();
 
   constructor(spec: Specification, logs: readonly Log[], group: number, options: Partial<ValidatorOptions> = {}) {
-    [this.spec, this.group, this.state] = [spec, group, spec.initial];
-    this.options = { ...OPTIONS, ...options };
+    this.spec = spec;
+    this.group = group;
+    this.state = spec.initial;
+    this.options = { ...LIMITS, ...options };
     this.onExplained = this.options.onExplained;
     this.renewAt = spec.heap.count + this.options.garbage;
     this.times = new RelativeTimes(timeFields(spec));
@@ -131,16 +121,19 @@ export class Validator {
 
   /** Runs the validation. @param onProgress called regularly with the number of events; it returns true to stop the run */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
+    const { foreign } = this.options;
+    const lines = foreign && objectLines(foreign);
+    const advance = (): boolean => (lines === undefined ? this.advance() : this.takeLine(lines));
     const outcome = outcomeOf(() => {
       this.checkStart();
-      while (this.advance()) if (onProgress(this.events)) throw new OutOfBounds('the check was interrupted');
+      while (advance()) if (onProgress(this.events)) throw new OutOfBounds('the check was interrupted');
       if (this.processes.some(({ turn }) => turn !== undefined)) this.missing();
       if (this.events === 0) throw new OutOfBounds('the logs have no events');
     });
     const { count, first } = this.skipped;
     const others = count === 1 ? '' : ` and ${count - 1} more`;
-    if (count > 0) this.options.onNote?.(`${this.options.foreignName}:${first}: ${this.spec.path} skips this line${others}`);
-    const isOnlyBehaviour = !this.isAmbiguous && (this.processes.length < 2 || this.options.foreign !== undefined);
+    if (count > 0) foreign?.onNote?.(`${foreign.name}:${first}: ${this.spec.path} skips this line${others}`);
+    const isOnlyBehaviour = !this.isAmbiguous && (this.processes.length < 2 || foreign !== undefined);
     const properties = { ...this.checks.summary(), isOnlyBehaviour };
     return { ...outcome, events: this.events, actions: this.actions, properties };
   }
@@ -173,7 +166,6 @@ export class Validator {
 
   /** Lets each process take turns until it needs an unsent message or reaches the `ahead` limit. Returns true if any process advanced. */
   private advance(): boolean {
-    if (this.options.foreign !== undefined) return this.takeLine(this.options.foreign);
     let hasMoved = false;
     for (const process of this.processes) {
       for (let n = 0; n < this.options.ahead && process.turn !== undefined && this.isReady(process.turn); n++) {
@@ -218,7 +210,7 @@ export class Validator {
   private notUnderstood(line: ObjectLine, why: string): Unknown {
     const event = eventName(this.spec, this.state, line);
     const what = event === undefined ? JSON.stringify(line.data).replace(/(?<=^.{300}).+/s, '...') : JSON.stringify(event);
-    const at = { file: this.options.foreignName, line: line.line, event };
+    const at = { file: this.options.foreign?.name ?? '', line: line.line, event };
     return new Unknown(at, `has the event ${what}, which ${this.spec.path} does not understand (${why.split('\n', 1)[0]})`);
   }
 
@@ -300,7 +292,8 @@ export class Validator {
 
   /** Explains a turn's events in order. @throws Stuck if the specification does not allow one of them */
   private follow(process: Process, events: readonly Event[]): Reached {
-    let [state, shown] = [this.state, process.shown];
+    let { state } = this;
+    let { shown } = process;
     const steps: Step[] = [];
     for (const event of events) {
       if (!event.taken) {

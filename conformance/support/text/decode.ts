@@ -10,6 +10,9 @@ type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 const BOM = '\ufeff';
 
+/** The start of a gzip file (the bytes 1F 8B) after decoding. */
+export const GZIP = '\u001f\udc8b';
+
 /** The error message for text in which `hasInvalidBytes` finds something. */
 export const NOT_UTF8 = 'contains bytes that are not UTF-8; save the file as UTF-8';
 
@@ -64,7 +67,8 @@ class Decoder {
     const bytes = this.held.length === 0 ? piece : joined(this.held, piece);
     if (bytes.length >= 2 || isLast) this.encoding ??= encodingOf(bytes);
     const { encoding } = this;
-    const end = isLast ? bytes.length : encoding === undefined ? 0 : endOfWholeCharacters(bytes, encoding);
+    const whole = encoding === undefined ? 0 : endOfWholeCharacters(bytes, encoding);
+    const end = isLast ? bytes.length : whole;
     this.held = Uint8Array.from(bytes.subarray(end));
     if (encoding === undefined || end === 0) return '';
     const text = decoded(bytes.subarray(0, end), encoding);

@@ -105,9 +105,7 @@ export function markdownBlock(text: string, language: 'text' | 'diff' = 'text'):
 }
 
 export function markdownLink(label: string, url: string): string {
-  const target = url.replace(/[^!-~]|[()<>[\\]/gu, (c) =>
-    [...new TextEncoder().encode(c)].map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join(''),
-  );
+  const target = url.replace(/[^!-~]|[()<>[\\]/gu, (character) => escapedBytes(character, '%'));
   return `[${markdownText(label)}](${target})`;
 }
 
@@ -120,7 +118,9 @@ function shellWord(word: string): string {
   if (/^[\w@%+=:,./-]+$/.test(word)) return word;
   if (terminalText(oneLine(word)) === word) return `'${word.replaceAll("'", "'\\''")}'`;
   // Printing would change this word, so its bytes are written as escapes.
-  const escaped = (text: string): string =>
-    Array.from(new TextEncoder().encode(text), (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
-  return `$'${word.replace(/[^\w ./=-]+/g, escaped)}'`;
+  return `$'${word.replace(/[^\w ./=-]+/g, (text) => escapedBytes(text, '\\x'))}'`;
+}
+
+function escapedBytes(text: string, prefix: string): string {
+  return Array.from(new TextEncoder().encode(text), (byte) => prefix + byte.toString(16).padStart(2, '0')).join('');
 }

@@ -3,8 +3,9 @@
  * large integers lose no digits.
  */
 
-import { type Source, TlaError } from '../../checker/index.ts';
+import type { Source } from '../../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
+import { refuse, Scanner } from './scanner.ts';
 
 /** A JSON value; `at` is the offset of its first character in the text. */
 export type JsonNode =
@@ -18,56 +19,34 @@ export type JsonNode =
 const [QUOTE, BACKSLASH, COMMA] = [34, 92, 44];
 const [OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = [123, 125, 91, 93];
 
-/** Deeper nesting is rejected, because it could overflow the stack. */
-const MAX_DEPTH = 500;
-
-const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
-  '"': '"',
-  '\\': '\\',
-  '/': '/',
-  b: '\b',
-  f: '\f',
-  n: '\n',
-  r: '\r',
-  t: '\t',
-};
-
-/** Creates a TlaError of class 'usage' for an offset in a text. Its message starts with `path:line:col`. */
-export function jsonError(path: string, text: string, at: number, message: string): TlaError {
-  const line = lineAt({ text }, at);
-  const col = at - text.slice(0, at).lastIndexOf('\n');
-  return new TlaError('usage', `${path}:${line}:${col}: ${message}`);
-}
-
-/** Throws `jsonError` for a node of a text. */
-export function refuse({ path, text }: Source, { at }: { readonly at: number }, message: string): never {
-  throw jsonError(path, text, at, message);
-}
-
-/** Caches the offsets of each file's line endings, because one file may contain thousands of traces. */
-const lineEnds = new WeakMap<object, readonly number[]>();
-
-/** Returns the 1-based line of an offset. */
-export function lineAt(source: { readonly text: string }, at: number): number {
-  const ends = lineEnds.get(source) ?? Array.from(source.text.matchAll(/\n/g), ({ index }) => index);
-  lineEnds.set(source, ends);
-  let [low, high] = [0, ends.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((ends[middle] ?? at) < at) low = middle + 1;
-    else high = middle;
-  }
-  return low + 1;
-}
+const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
+const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
 /** Parses a JSON document (RFC 8259). @throws TlaError `usage` at the first syntax error */
 export function parseJson(text: string, path: string): JsonNode {
-  return new JsonParser(text, path).document();
+  const parser = new JsonParser({ path, text });
+  parser.begin();
+  const node = parser.value();
+  parser.finish();
+  return node;
 }
 
 /** Parses a sequence of JSON documents, such as newline-delimited JSON. @throws TlaError `usage` at the first syntax error */
 export function parseJsonLines(text: string, path: string): readonly JsonNode[] {
-  return new JsonParser(text, path).documents();
+  const parser = new JsonParser({ path, text });
+  const nodes: JsonNode[] = [];
+  while (parser.space()) nodes.push(parser.value());
+  return nodes;
+}
+
+/** Returns undefined unless the node is an object with this key. */
+export function member(node: JsonNode | undefined, key: string): JsonNode | undefined {
+  return node?.kind === 'object' ? node.entries.get(key) : undefined;
+}
+
+/** @throws TlaError `usage` unless the node is an object with this key */
+export function required(source: Source, node: JsonNode, key: string): JsonNode {
+  return member(node, key) ?? refuse(source, node, `"${key}" is missing`);
 }
 
 /** Serializes a value without white space and with sorted keys, so that equal values give equal strings. */
@@ -97,60 +76,33 @@ export interface JsonExtent {
 }
 
 /** Parses a value that was skipped earlier. @throws TlaError `usage` if it is malformed */
-export function parseExtent(text: string, path: string, { at, end }: JsonExtent): JsonNode {
-  return new JsonParser(text, path, at).extent(end);
+export function parseExtent(source: Source, { at, end }: JsonExtent): JsonNode {
+  const parser = new JsonParser(source, at);
+  const node = parser.value();
+  parser.finish(end, 'a value');
+  return node;
 }
 
-/** A JSON parser that lets the caller read or skip each value. Every method throws a TlaError of class 'usage' on a syntax error. */
-export class JsonParser {
-  private readonly text: string;
-  private readonly path: string;
-  private at: number;
-  private depth = 0;
-
-  constructor(text: string, path: string, at = 0) {
-    this.text = text;
-    this.path = path;
-    this.at = at;
-  }
-
-  document(): JsonNode {
-    this.begin();
-    const node = this.value();
-    this.finish();
-    return node;
-  }
+/** A JSON parser that lets the caller read or skip each value. */
+export class JsonParser extends Scanner {
+  protected override readonly noun: string = 'file';
 
   /** Moves to the start of the document and returns its first character. */
   begin(): string {
     if (this.text.startsWith('\uFEFF')) this.at = 1;
-    this.space();
-    return this.text[this.at] ?? this.fail('the file is empty');
+    return this.peek() ?? this.fail('the file is empty');
   }
 
-  /** Returns the next character without consuming it. */
+  /** Skips white space, and returns the next character without consuming it. */
   peek(): string | undefined {
+    this.space();
     return this.text[this.at];
   }
 
-  isFollowedByObject(): boolean {
-    this.space();
-    return this.peek() === '{';
-  }
-
-  /** Checks that only white space follows. */
-  finish(): void {
-    this.space();
-    if (this.at < this.text.length) this.fail(`${this.found()} after the end of the JSON document`);
-  }
-
-  /** Parses a value that must end at the offset `end`. */
-  extent(end: number): JsonNode {
-    const node = this.value();
-    // The extent of a number or keyword includes the white space after it.
+  /** Checks that only white space follows, up to the offset `end`. */
+  finish(end: number = this.text.length, what: string = 'the JSON document'): void {
     if (this.at < end) this.space();
-    if (this.at !== end) this.fail(`${this.found()} after the end of a value`);
-    return node;
+    if (this.at !== end) this.fail(`unexpected ${JSON.stringify(this.text[this.at])} after the end of ${what}`);
   }
 
   /** Skips a value without parsing it. */
@@ -182,31 +134,11 @@ export class JsonParser {
     return this.fail('this string is not closed; the file may be truncated', at);
   }
 
-  documents(): readonly JsonNode[] {
-    const nodes: JsonNode[] = [];
-    for (this.space(); this.at < this.text.length; this.space()) nodes.push(this.value());
-    return nodes;
-  }
-
-  fail(message: string, at: number = this.at): never {
-    throw jsonError(this.path, this.text, at, message);
-  }
-
-  /** Describes the next character for an error message. */
-  private found(): string {
-    const c = this.text[this.at];
-    return c === undefined ? 'end of file' : `unexpected ${JSON.stringify(c)}`;
-  }
-
-  private expected(what: string): never {
-    if (this.at >= this.text.length) this.fail(`the file ends where ${what} is expected; it may be truncated`);
-    return this.fail(`${this.found()} where ${what} is expected`);
-  }
-
-  private space(): void {
+  /** JSON allows only four kinds of white space. */
+  override space(): boolean {
     for (;;) {
       const c = this.text.charCodeAt(this.at);
-      if (c !== 32 && c !== 10 && c !== 13 && c !== 9) return;
+      if (c !== 32 && c !== 10 && c !== 13 && c !== 9) return this.at < this.text.length;
       this.at++;
     }
   }
@@ -214,77 +146,27 @@ export class JsonParser {
   value(): JsonNode {
     const { at } = this;
     const c = this.text[at];
-    if (c === '{' || c === '[') {
-      if (++this.depth > MAX_DEPTH) this.fail(`nested deeper than ${MAX_DEPTH} levels`);
-      const node = c === '{' ? this.object() : this.array();
-      this.depth--;
-      return node;
-    }
+    if (c === '{') return this.nested(() => this.object());
+    if (c === '[') return this.nested(() => ({ kind: 'array', at, items: this.elements(() => this.value()) }));
     if (c === '"') return { kind: 'string', at, value: this.string() };
-    if (this.word('true')) return { kind: 'boolean', at, value: true };
-    if (this.word('false')) return { kind: 'boolean', at, value: false };
-    if (this.word('null')) return { kind: 'null', at };
-    return this.number();
-  }
-
-  private word(word: string): boolean {
-    if (!this.text.startsWith(word, this.at)) return false;
-    this.at += word.length;
-    return true;
-  }
-
-  private number(): JsonNode {
-    const { at } = this;
-    const pattern = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-    pattern.lastIndex = at;
-    const match = pattern.exec(this.text);
-    if (match === null) return this.expected('a value');
-    this.at = pattern.lastIndex;
-    return { kind: 'number', at, text: match[0] };
+    if (this.take('true')) return { kind: 'boolean', at, value: true };
+    if (this.take('false')) return { kind: 'boolean', at, value: false };
+    if (this.take('null')) return { kind: 'null', at };
+    return { kind: 'number', at, text: this.match(NUMBER) ?? this.expected('a value') };
   }
 
   private string(): string {
+    const { text } = this;
     const start = this.at++;
-    let value = '';
-    for (;;) {
-      const from = this.at;
-      while (this.isPlain()) this.at++;
-      value += this.text.slice(from, this.at);
-      const c = this.text[this.at];
-      if (c === '"') {
-        if (hasInvalidBytes(this.text.slice(start, this.at))) this.fail(`this string ${NOT_UTF8}`, start);
-        this.at++;
-        return value;
-      }
-      if (c === undefined) this.fail('this string is not closed; the file may be truncated', start);
-      if (c !== '\\') this.fail('control character in a string');
-      value += this.escape();
+    for (let c = text.charCodeAt(this.at); c !== QUOTE; c = text.charCodeAt(this.at)) {
+      if (this.at >= text.length) this.fail('this string is not closed; the file may be truncated', start);
+      if (c < 32) this.fail('control character in a string');
+      if (c !== BACKSLASH) this.at++;
+      else if (this.match(ESCAPE) === undefined) this.fail('invalid escape in a string');
     }
-  }
-
-  private isPlain(): boolean {
-    const c = this.text.charCodeAt(this.at);
-    return c >= 32 && c !== 34 && c !== 92;
-  }
-
-  private escape(): string {
-    const c = this.text[this.at + 1] ?? '';
-    const simple = SIMPLE_ESCAPES[c];
-    if (simple !== undefined) {
-      this.at += 2;
-      return simple;
-    }
-    const digits = this.text.slice(this.at + 2, this.at + 6);
-    if (c !== 'u' || !/^[0-9a-fA-F]{4}$/.test(digits)) this.fail('invalid escape in a string');
-    this.at += 6;
-    return String.fromCharCode(Number.parseInt(digits, 16));
-  }
-
-  private array(): JsonNode {
-    const { at } = this;
-    const items: JsonNode[] = [];
-    this.elements(() => items.push(this.value()));
-    return { kind: 'array', at, items };
+    const written = text.slice(start + 1, this.at++);
+    if (hasInvalidBytes(written)) this.fail(`this string ${NOT_UTF8}`, start);
+    return written.includes('\\') ? JSON.parse(`"${written}"`) : written;
   }
 
   private object(): JsonNode {
@@ -302,46 +184,20 @@ export class JsonParser {
   }
 
   /** Reads an array. `element` is called at the start of each element, and must read or skip it. */
-  elements(element: (at: number) => void): void {
-    this.need('[', 'an array');
-    this.space();
-    if (this.take(']')) return;
-    for (;;) {
-      this.space();
-      element(this.at);
-      this.space();
-      if (this.take(']')) return;
-      if (!this.take(',')) this.expected('"," or "]"');
-    }
+  elements<T>(element: (at: number) => T): readonly T[] {
+    if (!this.take('[')) this.expected('an array');
+    return this.items(']', element);
   }
 
   /** Reads an object. `value` is called at the start of each value, and must read or skip it. */
   entries(value: (key: string, keyAt: number) => void): void {
-    this.need('{', 'an object');
-    this.space();
-    if (this.take('}')) return;
-    for (;;) {
-      this.space();
-      const keyAt = this.at;
-      if (this.text[this.at] !== '"') this.expected('a quoted key');
+    if (!this.take('{')) this.expected('an object');
+    this.items('}', (keyAt) => {
+      if (this.peek() !== '"') this.expected('a quoted key');
       const key = this.string();
-      this.space();
-      if (!this.take(':')) this.expected('":"');
+      this.need(':');
       this.space();
       value(key, keyAt);
-      this.space();
-      if (this.take('}')) return;
-      if (!this.take(',')) this.expected('"," or "}"');
-    }
-  }
-
-  private need(c: string, what: string): void {
-    if (!this.take(c)) this.expected(what);
-  }
-
-  private take(c: string): boolean {
-    if (this.text[this.at] !== c) return false;
-    this.at++;
-    return true;
+    });
   }
 }

@@ -1,6 +1,7 @@
 /** Reads ITF as JavaScript values, which need no model and have no limit on integers. */
 import type { Source } from '../../checker/index.ts';
-import { type JsonNode, refuse } from './json.ts';
+import { type JsonNode, member } from './json.ts';
+import { refuse } from './scanner.ts';
 import { digitsOf, listOf, pairsOf, refuseForm, specialOf } from './values.ts';
 
 /** An integer is a bigint only if it is not a safe number. Tuples and sequences are arrays. */
@@ -58,7 +59,7 @@ export function exactInteger(digits: string): number | bigint {
 export function picksOf(source: Source, node: JsonNode): ItfRecord {
   const wrong = (): never => refuse(source, node, '"mbt::nondetPicks" must be a record of Some and None values');
   const picks = [...(node.kind === 'object' ? node.entries : wrong())].flatMap(([name, option]) => {
-    const [tag, value] = ['tag', 'value'].map((key) => (option.kind === 'object' ? option.entries.get(key) : undefined));
+    const [tag, value] = ['tag', 'value'].map((key) => member(option, key));
     if (tag?.kind !== 'string' || value === undefined) return wrong();
     return tag.value === 'None' ? [] : [[name, plainValue(source, value)] as const];
   });

@@ -7,11 +7,12 @@
  */
 
 import { type Heap, type Id, orUndefined, type Source, TlaError } from '../../checker/index.ts';
-import { type JsonExtent, type JsonNode, JsonParser, lineAt, parseExtent, refuse } from './json.ts';
+import { getOrCompute } from '../../support/index.ts';
+import { type JsonExtent, type JsonNode, JsonParser, member, parseExtent, required } from './json.ts';
 import { type ItfRecord, type PlainState, type PlainTrace, picksOf, plainValue } from './plain.ts';
+import { lineAt, refuse } from './scanner.ts';
 import { type ApalacheType, readType } from './types.ts';
-import type { DecodeContext, Json } from './values.ts';
-import { decodeValue, encodeValue } from './values.ts';
+import { type DecodeContext, decodeValue, encodeValue, type Json } from './values.ts';
 
 /** The action that led to a state, with the values of its parameters in order. */
 export interface ItfAction {
@@ -75,7 +76,7 @@ export function readItfTrace(text: string, heap: Heap, options: ReadOptions = {}
  */
 export function openItfTrace(text: string, path: string): OpenItf & { readonly lines: readonly number[]; plain(): PlainTrace } {
   const source: Source = { path, text };
-  const parser = new JsonParser(text, path);
+  const parser = new JsonParser(source);
   const begin = parser.begin();
   const heads = new Map<string, JsonNode>();
   let states: readonly StateText[] | undefined;
@@ -86,7 +87,7 @@ export function openItfTrace(text: string, path: string): OpenItf & { readonly l
     else heads.set(key, parser.value());
   });
   parser.finish();
-  const root: ObjectNode = { kind: 'object', at: text.indexOf('{'), entries: heads };
+  const root: JsonNode = { kind: 'object', at: text.indexOf('{'), entries: heads };
   const vars = names(source, required(source, root, 'vars'), 'vars');
   const params = heads.get('params');
   const constants = params === undefined ? [] : names(source, params, 'params');
@@ -98,7 +99,7 @@ export function openItfTrace(text: string, path: string): OpenItf & { readonly l
   });
   const loop = decodeLoop(source, heads.get('loop'), found.length);
   const meta = heads.get('#meta');
-  const description = meta?.kind === 'object' ? meta.entries.get('description') : undefined;
+  const description = member(meta, 'description');
   const types = typesOf(meta);
   const decode: OpenItf['decode'] = (heap, { modelValues, variables, texts }) => {
     const context: StateContext = { ...source, heap, modelValues: modelValues ?? NO_NAMES, types, texts: texts ?? new KnownTexts() };
@@ -131,7 +132,7 @@ function plainFields(source: Source, state: StateText | undefined, names: readon
   return Object.fromEntries(
     fields.map(([name, extent]) => [
       names.some((other) => other !== name && short(other) === short(name)) ? name : short(name),
-      plainValue(source, parseExtent(source.text, source.path, extent)),
+      plainValue(source, parseExtent(source, extent)),
     ]),
   );
 }
@@ -145,7 +146,7 @@ function plainState(source: Source, state: StateText, position: number, vars: re
   return {
     variables: plainFields(source, state, own),
     action: (action ?? actionTaken(source, state, position, own))?.name,
-    picks: { ...(picks && picksOf(source, parseExtent(source.text, source.path, picks))), ...(parameters.length > 0 && { parameters }) },
+    picks: { ...(picks && picksOf(source, parseExtent(source, picks))), ...(parameters.length > 0 && { parameters }) },
   };
 }
 
@@ -172,7 +173,7 @@ interface VariableType {
 
 /** Reads the variable types that Apalache writes into a trace's header. A type that cannot be parsed is ignored. */
 function typesOf(meta: JsonNode | undefined): ReadonlyMap<string, VariableType> {
-  const declared = meta?.kind === 'object' ? meta.entries.get('varTypes') : undefined;
+  const declared = member(meta, 'varTypes');
   const entries = declared?.kind === 'object' ? [...declared.entries] : [];
   return new Map(
     entries.flatMap(([name, node]) => {
@@ -224,12 +225,6 @@ function readStates(parser: JsonParser): readonly StateText[] {
 /** Returns true for a variable that a tool adds to a trace. Apalache adds some for temporal properties, and Quint for action names. */
 export function isAuxiliary(variable: string): boolean {
   return variable.startsWith('__') || variable.startsWith('mbt::');
-}
-
-type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
-
-function required(context: Source, node: ObjectNode, key: string): JsonNode {
-  return node.entries.get(key) ?? refuse(context, node, `"${key}" is missing`);
 }
 
 function names(context: Source, node: JsonNode, key: string): string[] {
@@ -289,23 +284,15 @@ function decodeText(context: StateContext, state: StateText, position: number, n
   const declared = context.types.get(name);
   // The key includes the type, because the same JSON can mean different values for different types.
   const text = `${declared?.text ?? ''}${context.text.slice(extent.at, extent.end)}`;
-  const known = context.texts.get(text);
-  if (known !== undefined) return known;
-  const value = decodeAt(
-    context,
-    parseExtent(context.text, context.path, extent),
-    `state ${position + 1}, variable ${name}`,
-    declared?.type,
-  );
-  context.texts.set(text, value);
-  return value;
+  const decode = (): Id => decodeAt(context, parseExtent(context, extent), `state ${position + 1}, variable ${name}`, declared?.type);
+  return getOrCompute(context.texts, text, decode);
 }
 
 /** Reads the action from Quint's `mbt::actionTaken`, unless that variable is kept as part of the state. The initial state has no action. */
 function actionTaken(context: Source, state: StateText, position: number, vars: readonly string[]): ItfAction | undefined {
   const extent = state.values.get(ACTION_TAKEN);
   if (position === 0 || extent === undefined || vars.includes(ACTION_TAKEN)) return undefined;
-  const taken = parseExtent(context.text, context.path, extent);
+  const taken = parseExtent(context, extent);
   return taken.kind !== 'string' || taken.value === '' ? undefined : { name: taken.value, parameters: [] };
 }
 

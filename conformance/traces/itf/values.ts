@@ -13,6 +13,7 @@
  * | set that cannot be enumerated | `{"#unserializable": text}`; refused when decoding |
  */
 import {
+  elementsOf,
   functionOf,
   type Heap,
   type Id,
@@ -29,7 +30,8 @@ import {
   sequenceOf,
   setOf,
 } from '../../checker/index.ts';
-import { type JsonNode, refuse } from './json.ts';
+import type { JsonNode } from './json.ts';
+import { refuse } from './scanner.ts';
 import type { ApalacheType } from './types.ts';
 
 /** A JSON value, as `JSON.stringify` takes it. */
@@ -51,44 +53,34 @@ export function scalarOf(heap: Heap, id: Id): boolean | number | string | undefi
   }
 }
 
+/** The items of a sequence. */
+export function sequenceItems(heap: Heap, sequence: Id): readonly Id[] {
+  return Array.from({ length: heap.len(sequence) }, (_, i) => heap.fnValue(sequence, i));
+}
+
+/** The keys and values of a sequence, a record or another explicit function. */
+export function functionEntries(heap: Heap, f: Id): readonly (readonly [key: Id, value: Id])[] {
+  if (heap.isSeq(f)) return sequenceItems(heap, f).map((item, i) => [heap.int(i + 1), item]);
+  return heap.shapeFields(heap.domain(f)).map((key, i) => [key, heap.fnValue(f, i)]);
+}
+
+export function recordEntries(heap: Heap, record: Id): readonly (readonly [name: string, value: Id])[] {
+  return heap.shapeFields(heap.domain(record)).map((name, i) => [heap.strVal(name), heap.fnValue(record, i)]);
+}
+
 /** Converts a TLA+ value to ITF. */
 export function encodeValue(heap: Heap, id: Id): Json {
-  switch (heap.kind(id)) {
-    case K_BOOL:
-      return heap.boolVal(id);
-    case K_INT:
-      return { '#bigint': String(heap.intVal(id)) };
-    case K_STR:
-      return heap.strVal(id);
-    case K_MODEL:
-      return heap.modelName(id);
-    case K_SEQ:
-      return parts(heap, id);
-    case K_SET:
-      return { '#set': parts(heap, id) };
-    case K_REC:
-      return encodeRecord(heap, id);
-    case K_FN:
-      return encodeMap(heap, id);
-    default:
-      return heap.isEnumerable(id) ? encodeValue(heap, heap.norm(id)) : { '#unserializable': heap.toText(id) };
-  }
-}
-
-function parts(heap: Heap, id: Id): Json[] {
-  return Array.from({ length: heap.size(id) }, (_, i) => encodeValue(heap, heap.elem(id, i)));
-}
-
-function encodeMap(heap: Heap, f: Id): Json {
-  const keys = heap.shapeFields(heap.domain(f));
-  return { '#map': keys.map((key, i) => [encodeValue(heap, key), encodeValue(heap, heap.fnValue(f, i))]) };
-}
-
-function encodeRecord(heap: Heap, r: Id): Json {
-  const names = heap.shapeFields(heap.domain(r)).map((name) => heap.strVal(name));
+  const scalar = scalarOf(heap, id);
+  if (scalar !== undefined) return typeof scalar === 'number' ? { '#bigint': String(scalar) } : scalar;
+  const encode = (part: Id): Json => encodeValue(heap, part);
+  const kind = heap.kind(id);
+  if (kind === K_SEQ) return sequenceItems(heap, id).map(encode);
+  if (kind === K_SET) return { '#set': elementsOf(heap, id).map(encode) };
+  if (kind !== K_REC && kind !== K_FN) return heap.isEnumerable(id) ? encode(heap.norm(id)) : { '#unserializable': heap.toText(id) };
+  const fields = kind === K_REC ? recordEntries(heap, id) : undefined;
   // An object with a key that starts with # would be read as one of the special forms.
-  if (names.some((name) => name.startsWith('#'))) return encodeMap(heap, r);
-  return Object.fromEntries(names.map((name, i) => [name, encodeValue(heap, heap.fnValue(r, i))]));
+  if (fields?.every(([name]) => !name.startsWith('#'))) return Object.fromEntries(fields.map(([name, value]) => [name, encode(value)]));
+  return { '#map': functionEntries(heap, id).map((entry) => entry.map(encode)) };
 }
 
 /** The context for decoding a value. */
@@ -113,7 +105,7 @@ export function decodeValue(context: DecodeContext, node: JsonNode, type?: Apala
     case 'boolean':
       return node.value ? 2 : 0;
     case 'number':
-      return decodeInteger(context, node);
+      return context.heap.int(int32Of(context, node, digitsOf(context, node)));
     case 'string':
       return decodeName(context.heap, context.modelValues, node.value);
     case 'array':
@@ -136,11 +128,10 @@ export function digitsOf(source: Source, node: JsonNode): string {
   return /^-?\d+$/.test(text) ? text : refuse(source, node, `${text} is not an integer`);
 }
 
-function decodeInteger(context: DecodeContext, node: JsonNode): Id {
-  const text = digitsOf(context, node);
+/** @param text the digits of an integer at `node` @throws TlaError `usage` if it is too large */
+export function int32Of(source: Source, node: { readonly at: number }, text: string): number {
   const n = Number(text);
-  if ((n | 0) !== n) return refuse(context, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
-  return context.heap.int(n);
+  return (n | 0) === n ? n : refuse(source, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
 }
 
 function decodeItems(context: DecodeContext, items: readonly JsonNode[], type: MaybeType): readonly Id[] {
@@ -149,7 +140,8 @@ function decodeItems(context: DecodeContext, items: readonly JsonNode[], type: M
 
 function itemType(type: MaybeType, index: number): MaybeType {
   if (type?.k === 'tuple') return type.items[index];
-  return type?.k === 'seq' || type?.k === 'set' ? type.of : type?.k === 'fn' ? type.value : undefined;
+  if (type?.k === 'fn') return type.value;
+  return type?.k === 'seq' || type?.k === 'set' ? type.of : undefined;
 }
 
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
@@ -162,14 +154,11 @@ export function specialOf(source: Source, node: ObjectNode): readonly [string, J
 
 function decodeObject(context: DecodeContext, node: ObjectNode, type: MaybeType): Id {
   const special = specialOf(context, node);
-  if (special !== undefined) return decodeSpecial(context, ...special, type);
-  return decodeVariant(context, node, type) ?? decodeRecord(context, node, type);
-}
-
-function decodeSpecial(context: DecodeContext, key: string, value: JsonNode, type: MaybeType): Id {
+  if (special === undefined) return decodeVariant(context, node, type) ?? decodeRecord(context, node, type);
+  const [key, value] = special;
   switch (key) {
     case '#bigint':
-      return decodeInteger(context, value);
+      return context.heap.int(int32Of(context, value, digitsOf(context, value)));
     case '#tup':
       return sequenceOf(context.heap, decodeItems(context, listOf(context, key, value), type));
     case '#set':
@@ -226,12 +215,6 @@ function decodeRecord(context: DecodeContext, node: ObjectNode, type: MaybeType)
 /** Builds a record from its fields. */
 export function recordOf(heap: Heap, fields: ReadonlyMap<string, Id>): Id {
   const shape = heap.shape([...fields.keys()]);
-  const values = heap.shapeFields(shape).map((name) => valueAt(fields, heap.strVal(name)));
+  const values = heap.shapeFields(shape).map((name) => fields.get(heap.strVal(name)) ?? 0);
   return heap.recFrom(shape, pushed(heap, values));
-}
-
-function valueAt<K>(values: ReadonlyMap<K, Id>, key: K): Id {
-  const value = values.get(key);
-  if (value === undefined) throw new Error('internal: a function has no value for an element of its domain');
-  return value;
 }

@@ -26,7 +26,7 @@ function ballot(bug?: Bug) {
         for (const to of s.nodes) if (to !== i) send(to, { type: 'ask', from: i, to });
         return took({ type: 'Ask', i });
       }
-      const { type, from: j } = Object(action).message;
+      const { type, from: j } = (action as unknown as { message: { type: string; from: string } }).message;
       if (type !== 'ask') return took();
       owes({ type: 'Answer', i, j });
       if ((s.vote !== null && s.vote !== j && bug !== 'votes twice') || (s.vote === j && bug === 'answers once')) return took();

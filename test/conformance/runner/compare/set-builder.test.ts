@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
-import { Random } from '../../../../conformance/checker/index.ts';
+import { Random, sequenceOf, setOf } from '../../../../conformance/checker/index.ts';
 import { Heap } from '../../../../conformance/checker/published.ts';
 import { setBuilder } from '../../../../conformance/runner/compare/set-builder.ts';
-import { sequenceOf, setOf } from '../../../../conformance/traces/index.ts';
 
 it.each([0, 2, 3, 40, 256, 257])('building a TLA+ set from %i random elements gives the same set with and without a cache', (size) => {
   const heap = new Heap();

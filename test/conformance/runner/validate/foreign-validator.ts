@@ -15,5 +15,5 @@ export function validatorOf(format: string, sample: readonly string[]): Validate
   const processes = processesIn(new Specification(files, foreignConstants([])), objectLines({ name, lines: sample }));
   const spec = new Specification(files, foreignConstants(processes));
   const logs = processes.map((one) => ({ name, header: { protocol: format, process: one, groups: [] }, turns: () => [].values() }));
-  return (lines) => new Validator(spec, logs, 0, { areWhole: true, foreignName: name, foreign: objectLines({ name, lines }) }).run();
+  return (lines) => new Validator(spec, logs, 0, { areWhole: true, foreign: { name, lines } }).run();
 }

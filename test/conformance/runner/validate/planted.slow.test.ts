@@ -9,7 +9,11 @@ import { Validator } from '../../../../conformance/runner/validate/validator.ts'
 import { EVENTFUL, type Logs, tracedRun } from './traced-run.ts';
 
 /** One line of a log, as data. */
-type Line = Record<string, unknown> & { seen: Record<string, unknown> };
+type Line = Record<string, unknown> & {
+  seen: Record<string, unknown>;
+  m?: Record<string, unknown> & { entries?: Record<string, unknown>[] };
+  disk?: { log?: unknown[] };
+};
 
 let logs: Logs;
 let spec: Specification;
@@ -153,7 +157,7 @@ describe.each([
   it.each(['leaderCommit', 'round', 'prevLogTerm'])(
     'validation rejects trace logs in which a received message differs from the sent message in one field (%s)',
     (field) => {
-      const other = (line: Line): readonly Line[] => [{ ...line, m: { ...Object(line.m), [field]: 9999 } }];
+      const other = (line: Line): readonly Line[] => [{ ...line, m: { ...line.m, [field]: 9999 } }];
       expectUnexplained(
         planted(({ action }) => action === 'HandleAppendEntriesRequest', other),
         new RegExp(`no server sent this message: .*; a similar one with ${field} \\d+ was sent$`),
@@ -164,19 +168,19 @@ describe.each([
   it('log validation rejects a restart that loses a vote or changes a log entry', () => {
     const isLater = ({ action, seen }: Line): boolean => action === 'Restart' && seen.votedFor !== 'Nil';
     expectUnexplained(planted(isLater, withSeen({ votedFor: 'Nil' })), /disagree on votedFor/);
-    const hasLog = ({ action, disk }: Line): boolean => action === 'Restart' && Object(disk).log?.length > 2;
+    const hasLog = ({ action, disk }: Line): boolean => action === 'Restart' && (disk?.log?.length ?? 0) > 2;
     const copied = (line: Line): readonly Line[] => {
-      const { log } = Object(line.disk);
+      const log = line.disk?.log ?? [];
       return [{ ...line, disk: { log: [log[0], log[2], ...log.slice(2)] } }];
     };
     expectUnexplained(planted(hasLog, copied), /disagree on (lastIndex, )?log after/);
   });
 
   it('log validation rejects a received entry whose value differs from the sent entry', () => {
-    const hasEntries = ({ m }: Line): boolean => Object(m).entries?.[0]?.type === 'value';
+    const hasEntries = ({ m }: Line): boolean => m?.entries?.[0]?.type === 'value';
     const other = (line: Line): readonly Line[] => {
-      const m = Object(line.m);
-      return [{ ...line, m: { ...m, entries: [{ ...m.entries[0], value: 'other' }, ...m.entries.slice(1)] } }];
+      const [first, ...rest] = line.m?.entries ?? [];
+      return [{ ...line, m: { ...line.m, entries: [{ ...first, value: 'other' }, ...rest] } }];
     };
     expectUnexplained(planted(hasEntries, other), /no server sent this message/);
   });
