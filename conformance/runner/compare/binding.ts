@@ -73,7 +73,7 @@ export interface Refinement<S, A extends Tagged, V extends string> {
    * Maps each action of the code, taken in the state `from`, to steps of the specification. An empty list means that the variables
    * must not change. More than one step is allowed only with the relation `refines`.
    *
-   * If a function does not declare the parameter `from`, its result is cached per action object.
+   * If a function cannot receive `from`, as in `(a) => ...`, its result is cached per action object. `(...args) => ...` is not cached.
    */
   readonly actions: { readonly [K in A['type']]: (a: ActionOf<A, K>, from: S) => readonly SpecStep[] };
   /**

@@ -281,8 +281,7 @@ export class Sides<S, A extends Tagged> extends Labels {
         `The action ${action.type} is bound to ${steps.length} steps of the specification; more than one needs relation: 'refines' in the binding`,
       );
     const label = this.labelOfSteps(steps);
-    // An entry without the parameter `from` cannot depend on the state, so its result is cached.
-    if (entry.length < 2) this.stepOf.set(action, label);
+    if (ignoresState(entry)) this.stepOf.set(action, label);
     this.labelsOfType.get(action.type)?.add(label.label);
     return label;
   }
@@ -415,6 +414,18 @@ export class Sides<S, A extends Tagged> extends Labels {
     }
     purity.after(from);
   }
+}
+
+/** Matches the source of a function whose parameters have no rest parameter, default or comment. */
+const PLAIN_PARAMETERS = /^[^.=/)]*(\)|=>)/;
+/** A bound function or a proxy shows no source. */
+const HIDDEN_PARAMETERS = /\barguments\b|\[native code\]/;
+const hasExactLength = new WeakMap<object, boolean>();
+
+/** True if an entry of `actions` cannot receive its second argument, `from`. Its `length` is not enough, because that is 0 for `(...args) =>`. */
+function ignoresState(entry: (...args: never[]) => unknown): boolean {
+  if (entry.length >= 2) return false;
+  return getOrCompute(hasExactLength, entry, () => PLAIN_PARAMETERS.test(String(entry)) && !HIDDEN_PARAMETERS.test(String(entry)));
 }
 
 /** Returns true if a step's parameters are an array of TLA+ values. */

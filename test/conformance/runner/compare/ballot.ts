@@ -123,7 +123,10 @@ export interface Plant {
   readonly init?: readonly Ballot[];
   /** The action mapping takes no state argument. */
   readonly stateless?: true;
+  readonly wrap?: (entry: Entry) => Entry;
 }
+
+export type Entry = (a: BallotAction, from: Ballot) => readonly SpecStep[];
 
 function stepsOf(t: Tla): Steps {
   const one = (name: string) => (n: string) => ({ name, parameters: [t.model(n)] });
@@ -162,7 +165,7 @@ export function ballotBinding(plant: Plant = {}): Binding<Ballot, BallotAction> 
           voted: (s) => t.fn(NODES, (n) => t.bool(nodeOf(s, n).voted)),
           colour: (s) => t.fn(NODES, (n) => t.int(nodeOf(s, n).colour)),
         },
-        actions: { Request: entry, Repaint: entry },
+        actions: { Request: plant.wrap?.(entry) ?? entry, Repaint: entry },
         helpers: plant.helpers?.(t),
         properties: plant.properties,
         strangers: plant.strangers,

@@ -14,6 +14,7 @@ import {
   ballotSpec,
   checkBallot,
   claims,
+  type Entry,
   next,
   nodeOf,
   type Plant,
@@ -93,6 +94,31 @@ describe('code that refines the specification', () => {
     });
     expect(result).toMatchObject({ verdict: 'identical', complete: true });
     expect(asked).toBe(8);
+  });
+
+  const rest =
+    (entry: Entry): Entry =>
+    (...args) =>
+      entry(...args);
+
+  test.each<[string, (entry: Entry) => Entry]>([
+    ['a rest parameter', rest],
+    [
+      'a rest parameter after the action',
+      (entry) =>
+        (a, ...others) =>
+          entry(a, ...others),
+    ],
+    [
+      'a parameter with a default',
+      (entry) =>
+        (a, from = {}) =>
+          entry(a, from),
+    ],
+    ['a bound function', (entry) => rest(entry).bind(undefined)],
+    ['`arguments`', (entry) => new Function('entry', 'return function (a) { return entry(a, arguments[1]); }')(entry)],
+  ])('a mapping of actions that reads the state through %s is asked in every state', (_, wrap) => {
+    expect(checkBallot({ wrap })).toMatchObject({ verdict: 'identical', complete: true });
   });
 
   test('the refinement check is inconclusive if the code only ever stutters', () => {
