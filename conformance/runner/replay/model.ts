@@ -97,12 +97,16 @@ export class ReplayModel {
   /** Converts a trace that fits the model to plain values. The specification supplies the names and parameters that the trace lacks. */
   plain(trace: RecordedTrace, { steps, states }: Fit): PlainTrace | undefined {
     const { model, instances } = this.program();
-    const names = new Set(instances.map(({ name }) => name));
+    const examples = new Map(instances.map(({ name, parameters }) => [name, parameters]));
     const named = states.map((values, index) => {
       const own = trace.states[index]?.action;
       const step = steps[index];
-      const isOwn = own !== undefined && names.has(own.name) && (own.name !== step?.name || own.parameters.length > 0);
-      return { index, values, action: isOwn ? own : step && { name: step.name, parameters: step.parameters.map(({ value }) => value) } };
+      const like = own && examples.get(own.name);
+      if (own === undefined || like === undefined || (own.name === step?.name && own.parameters.length === 0))
+        return { index, values, action: step && { name: step.name, parameters: step.parameters.map(({ value }) => value) } };
+      const similar = own.name === step?.name ? step.parameters : like;
+      const parameters = own.parameters.map((told, i) => trace.notation?.valueLike(told, similar[i]?.value ?? model.heap.emptySeq) ?? told);
+      return { index, values, action: { name: own.name, parameters } };
     });
     const vars = model.module.variables.map(({ name }) => name);
     return openTraces(writeItfTrace({ vars, states: named, loop: trace.loop, description: undefined }, model.heap), 'trace')[0]?.plain?.();
@@ -122,11 +126,13 @@ export class ReplayModel {
   }
 
   /** Audits some states of a trace that has values for all variables. */
-  private sample({ vars, states }: RecordedTrace, audit: Audit): void {
+  private sample(trace: RecordedTrace, audit: Audit): void {
+    const { vars, states, notation } = trace;
     const { instances, model } = this.compared();
     const positions = model.module.variables.map(({ name }) => vars.indexOf(name));
-    states.forEach((state, i) => {
-      const values = positions.flatMap((position) => state.values[position] ?? []);
+    // A lossy format has ids of its own, so the specification supplies the values.
+    const all = notation ? this.follow(trace).states : states.map(({ values }) => positions.flatMap((position) => values[position] ?? []));
+    all.forEach((values, i) => {
       if (values.length < positions.length) return;
       const instance = instances.findIndex(({ name }) => name === states[i + 1]?.action?.name);
       if (instance >= 0) audit.sample.step(instance);

@@ -1,11 +1,12 @@
 /** Replays that take each step of a trace a constant number of times. */
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Audit } from '../../../../conformance/checker/audit/audit.ts';
 import { Random } from '../../../../conformance/checker/index.ts';
 import { type Action, liveBinding, traceBinding, UNCHANGED, type World } from '../../../../conformance/runner/adapters/index.ts';
 import { expectRefusal, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
 import { SEED } from '../../../seed.ts';
-import { module, project } from '../adapters/support.ts';
+import { counter, module, project } from '../adapters/support.ts';
 import { quintTrace, type State } from './itf.ts';
 
 const folder = project();
@@ -241,6 +242,14 @@ Next == (\\E m \\in [to : {{"b", "a"}}, n : 1 .. 2] : Send(m)) \\/ \\E m \\in ms
     expect((await expectReplay(binding, join(root, 'inbox.ndjson'), { root })).claim).toMatch(/3 steps.*any listed action/);
   });
 
+  test("passes the arguments that TLC's JSON names", async () => {
+    const start = [1, { holder: 'Nil', past: { count: 0, who: [] } }];
+    const held = [2, { holder: 'b', past: { count: 1, who: ['b'] } }];
+    const take = { name: 'Take', context: { c: 'b' }, parameters: ['c'] };
+    folder.write({ 'dump.json': JSON.stringify({ counterexample: { state: [start, held], action: [[start, take, held]] } }) });
+    expect((await expectReplay(lock().binding, join(root, 'dump.json'), { root })).traces).toMatchObject([{ steps: 1 }]);
+  });
+
   test('finds the missing guard without the option', async () => {
     await expect(expectReplay(lock({ replay: undefined }).binding, turns(2), { root })).rejects.toThrow('the specification does not');
   });
@@ -261,4 +270,19 @@ Next == (\\E m \\in [to : {{"b", "a"}}, n : 1 .. 2] : Send(m)) \\/ \\E m \\in ms
     expect(() => lock({ relation: 'refines' })).toThrow('replay cannot be combined');
     expect(() => lock({ concurrency: 2 })).toThrow('replay cannot be combined');
   });
+});
+
+test('the audit of a JSON trace gets the same states as the audit of an ITF trace', async () => {
+  const state = vi.spyOn(Audit.prototype, 'state');
+  onTestFinished(() => state.mockRestore());
+  const states = [0, 1, 2, 3].map((x) => ({ x }));
+  folder.write({ 'count.json': JSON.stringify(states), 'count.itf.json': JSON.stringify({ vars: ['x'], states }) });
+  const audited = async (file: string): Promise<readonly unknown[]> => {
+    state.mockClear();
+    await expectReplay(liveBinding(counter), join(root, file), { root });
+    return [...state.mock.calls];
+  };
+  const expected = await audited('count.itf.json');
+  expect(expected).not.toEqual([]);
+  expect(await audited('count.json')).toEqual(expected);
 });
