@@ -74,6 +74,7 @@ interface KeyParts {
 /** What the runner waits for. */
 type Caller = 'create' | 'act' | 'read' | 'teardown' | 'A wrapped function';
 
+const VIRTUAL_CLOCK = 'the clock was virtual, so a bug that needs other timing or other random numbers may be missed';
 const STILL_WAITS = 'some calls of `act` were left waiting for a later action or for `world.advance`';
 const NO_LOCK = 'It must not wait for a lock or another call';
 const IF_LATE: Readonly<Record<Caller, string>> = {
@@ -101,7 +102,7 @@ export class InProcess<S, A, C> implements Driver {
     this.adapter = adapter;
     this.setting = setting;
     if (adapter.concurrency !== undefined) this.gap = `only groups of up to ${adapter.concurrency} overlapping calls were tried`;
-    if (adapter.clock !== undefined) this.gap = 'the clock was virtual';
+    if (adapter.clock !== undefined) this.gap = VIRTUAL_CLOCK;
   }
 
   get pending(): string | undefined {

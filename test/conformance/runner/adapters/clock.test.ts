@@ -46,7 +46,7 @@ test.each([
   ['hrtime', watch(() => process.hrtime()[0] * 1000)],
   ['hrtime.bigint', watch(() => Number(process.hrtime.bigint()) / 1e6)],
 ])('after 2,000 virtual milliseconds, a delay of 2,000 is over and one of 2,002 is not (%s)', async (_, start) => {
-  expect((await ticking(() => start(2000))).claim).toMatch(/^TESTED .* the clock was virtual/);
+  expect((await ticking(() => start(2000))).claim).toMatch(/^TESTED .* the clock was virtual, so a bug .* may be missed/);
   expect((await ticking(() => start(2002))).divergence?.path).toEqual(['Tick']);
 });
 
