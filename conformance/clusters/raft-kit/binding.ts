@@ -1,6 +1,6 @@
 /** `raftBinding`, which binds one node of any Raft. */
 import { usageError } from '../../checker/index.ts';
-import { type AnyBinding, anyBinding, BindingError, suggestion } from '../../runner/index.ts';
+import { type AnyBinding, anyBinding, BindingError, type Fields, suggestion, typedAs } from '../../runner/index.ts';
 import { ChildDriver, COMMAND, type Command, type FieldRule, FUNCTION, fieldMisfits, TIMEOUT } from '../../runner/index-node.ts';
 import type { RaftAdapter } from './adapter.ts';
 import type { Faults } from './cluster.ts';
@@ -116,8 +116,8 @@ function childNodes(driver: ChildDriver): Nodes {
       return driver.pending;
     },
     create: (node, names) => ask({ node, create: { peers: names.filter((name) => name !== node) } }),
-    step: (node, step) => ask({ node, step: step.type === 'Deliver' ? { ...step, ...Object(step.message) } : step }),
-    content: (parts) => Object(parts).message ?? Object(parts).payload,
+    step: (node, step) => ask({ node, step: step.type === 'Deliver' ? { ...step, ...typedAs<Fields>(step.message) } : step }),
+    content: (parts) => typedAs<Fields>(parts).message ?? typedAs<Fields>(parts).payload,
     // biome-ignore lint/correctness/useYield: only nodes in this thread must wait for their teardown
     *close() {
       driver.close();

@@ -164,7 +164,8 @@ export class Cluster {
     const input = this.isOver ? undefined : this.prepare(step, received);
     if (input === undefined) return undefined;
     this.setup.onStep();
-    const [{ view: before, settled }, count] = [this.node(node), this.messages.length];
+    const { view: before, settled } = this.node(node);
+    const count = this.messages.length;
     const { hold, answers } = yield* this.perform(step, input);
     const confirmed = answers.map(({ id }) => id).filter((id) => !isRead(id));
     const { view: after, settled: view, replicated } = this.node(node);
@@ -215,7 +216,9 @@ export class Cluster {
   /** Runs the node's code. @returns the step's `hold` if it had an effect, and what clients were told */
   private *perform({ node, type, hold }: Step, input: Input): Waiting<Pick<Step, 'hold'> & Pick<Event, 'answers'>> {
     const { names, nodes } = this.setup;
-    const [before, count, position] = [this.view(node), this.messages.length, this.events.length];
+    const before = this.view(node);
+    const count = this.messages.length;
+    const position = this.events.length;
     const overlaps = hold === 'overlap' && this.setup.faults.overlaps;
     // Only one node pauses at a time, so that every majority has a node that is judged.
     const pause = typeof hold === 'number' && names.every((name) => name === node || this.node(name).paused === 0) ? hold : undefined;
@@ -312,7 +315,8 @@ export class Cluster {
   }
 
   private updateView(name: string, output: Output): void {
-    const [node, text] = [this.node(name), JSON.stringify(output.variables)];
+    const node = this.node(name);
+    const text = JSON.stringify(output.variables);
     const { log } = node.view;
     if (text !== node.text) {
       // A node may commit and compact an entry in one step, or start from a snapshot.

@@ -49,7 +49,7 @@ export class FaultInjector extends Dice {
   /** Delivers the messages within a group in order, from a position in the list of all messages. @returns whether `isEnd` has ended it */
   *exchange(group: readonly string[], since: number, isEnd: (event: Event) => boolean = () => false): Waiting<boolean> {
     const { cluster, odds } = this;
-    for (let [at, left] = [since, EXCHANGE]; at < cluster.messages.length && left > 0; at++) {
+    for (let at = since, left = EXCHANGE; at < cluster.messages.length && left > 0; at++) {
       const message = cluster.messages[at];
       if (message?.status !== 'sent' || !group.includes(message.from) || !group.includes(message.node) || this.chance(odds.loss)) continue;
       left -= 1;
@@ -65,7 +65,8 @@ export class FaultInjector extends Dice {
   }
 
   take(step: Step): Waiting<Event | undefined> {
-    return this.chance(this.odds.race) ? this.race(step) : this.chance(95) ? this.cluster.takeAndWait(step) : this.cluster.take(step);
+    if (this.chance(this.odds.race)) return this.race(step);
+    return this.chance(95) ? this.cluster.takeAndWait(step) : this.cluster.take(step);
   }
 
   /** Lets something else happen to a node before it has finished a step: perhaps a crash, and then `rival` or any other step. */

@@ -30,7 +30,8 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
   const random = new Random(1);
   const oldCommands = cluster.clients.commands.length;
   const heartbeats = HEARTBEATS + 2 * Math.max(...names.map((name) => cluster.view(name).log.length));
-  let [next, leaders] = [cluster.messages.length, 0];
+  let next = cluster.messages.length;
+  let leaders = 0;
   cluster.healedAt = cluster.events.length;
   cluster.down = down;
   for (const name of cluster.setup.names) yield* cluster.finish(name);

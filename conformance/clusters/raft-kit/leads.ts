@@ -15,6 +15,8 @@ interface Lead {
 /** Each choice compares this many random leads. */
 const DRAWS = 12;
 
+const groupOf = (groups: Map<string, Lead[]>, name: string): Lead[] => getOrCompute(groups, name, () => []);
+
 export class Leads {
   private readonly maxLength: number;
   private readonly byFact: Map<string, Lead> = new Map();
@@ -59,21 +61,13 @@ export class Leads {
       hasRace ||= event.step.hold !== undefined;
       const rules = [...warnings].flatMap(([rule, length]) => (length === position + 1 ? [rule] : []));
       if (mayHaveForgotten(events[position - 1], event))
-        note(
-          `forgot ${factOf(event, [...views.values()])}`,
-          position + 1,
-          getOrCompute(this.hazards, 'forgot', () => []),
-        );
+        note(`forgot ${factOf(event, [...views.values()])}`, position + 1, groupOf(this.hazards, 'forgot'));
       // A run that starts with a race cannot be judged at the second level.
       if (event.observation === undefined || (hasRace && rules.length === 0)) continue;
       const fact = factOf(event, [...views.values()]);
       note(fact, position + 1, this.situations);
       for (const name of [...rules, ...hazardsOf(event, [...views.values()])])
-        note(
-          `${name} ${fact}`,
-          position + 1,
-          getOrCompute(rules.length > 0 ? this.warnings : this.hazards, name, () => []),
-        );
+        note(`${name} ${fact}`, position + 1, groupOf(rules.length > 0 ? this.warnings : this.hazards, name));
     }
   }
 }

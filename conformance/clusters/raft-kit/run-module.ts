@@ -2,6 +2,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { asRecord } from '../../../src/core/assert.ts';
 import { linkInFiles, linkText, onlyWay } from '../../explorer/index.ts';
 import { findSpec, hostedExplorer } from '../../runner/index-node.ts';
 import type { Cluster, Event, Message } from './cluster.ts';
@@ -42,7 +43,7 @@ function viewText({ term, state, log, commitIndex, members, applied = [] }: View
 function moduleText({ initial, setup: { names, nodes } }: Cluster, events: readonly Event[]): string {
   const messageOf = ({ from, node, number, body }: Message): string => {
     const content = nodes.content(body);
-    const { type, kind } = Object(content);
+    const { type, kind } = asRecord(content ?? {});
     const name = [type, kind].find((field) => typeof field === 'string') ?? 'message';
     return `[from |-> ${from}, to |-> ${node}, number |-> ${number}, type |-> ${quoted(name)}, content |-> ${quoted(messageText(content))}]`;
   };

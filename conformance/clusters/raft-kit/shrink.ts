@@ -14,7 +14,8 @@ export function eventsUpTo(run: Cluster, rule: RaftRule): readonly Event[] {
  * @param budget the number of steps after which the shortest run so far is returned
  */
 export function* shrink(failed: Cluster, rule: RaftRule, fresh: () => Waiting<Cluster>, budget: number): Waiting<Cluster> {
-  let [best, left] = [failed, budget];
+  let best = failed;
+  let left = budget;
 
   function* attempt(isRemoved: (event: Event, position: number) => boolean, isLoose: boolean): Waiting<void> {
     const events = eventsUpTo(best, rule);

@@ -18,15 +18,15 @@ export interface Part {
   readonly x: X;
 }
 
-/** Returns the definition that an expression calls, after the replacements of the model. */
-type Callee = (x: X) => OpSym | undefined;
+/** Returns the definition that an expression calls. */
+const callee = (x: X): OpSym | undefined => (x.k === 'call' && x.op.k === 'op' ? x.op : undefined);
 
 /** The choices of each action. An action that the relation `next` calls under such an \E is listed by its own name. */
-export function choicesByAction(parts: readonly Part[], next: string | undefined, callee: Callee): ReadonlyMap<string, readonly Choice[]> {
+export function choicesByAction(parts: readonly Part[], next: string | undefined): ReadonlyMap<string, readonly Choice[]> {
   const branches = [...new Map(parts.map(({ name, x }) => [x, name]))].flatMap(([whole, name]) =>
     alternatives(whole, []).map(({ x, binders }) => {
       const op = callee(x);
-      const inner = choicesIn(x, callee);
+      const inner = choicesIn(x);
       if (name !== next || op === undefined || x.k !== 'call') return { name, choices: together([...boundBy(binders), ...inner]) };
       const parameters = op.params.map(({ name }, i) => ({ name, sets: [setOf(x.args[i], binders)], isOptional: false }));
       const values = parameters.filter((_, i) => i >= op.instanceParams && x.args[i]?.k !== 'opArg');
@@ -44,16 +44,16 @@ export function alternatives(x: X, binders: readonly Binder[]): readonly { reado
 }
 
 /** Looks only where the check of a live binding looks, so that every field can be compared. */
-function choicesIn(x: X | undefined, callee: Callee): readonly Choice[] {
+function choicesIn(x: X | undefined): readonly Choice[] {
   if (x === undefined || levelOf(x) < 2) return [];
-  const within = (part: X | undefined): readonly Choice[] => choicesIn(part, callee);
-  if (x.k === 'quant' && x.q === 'E') return together([...boundBy(x.bounds), ...within(x.body)]);
-  if (x.k === 'prim' && x.op === '/\\') return together(x.args.flatMap(within));
-  if (x.k === 'prim' && x.op === '\\/') return either(x.args.map(within));
-  if (x.k === 'if') return either([x.then, x.else].map(within));
-  if (x.k === 'case') return either([...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])].map(within));
+  if (x.k === 'quant' && x.q === 'E') return together([...boundBy(x.bounds), ...choicesIn(x.body)]);
+  if (x.k === 'prim' && x.op === '/\\') return together(x.args.flatMap(choicesIn));
+  if (x.k === 'prim' && x.op === '\\/') return either(x.args.map(choicesIn));
+  if (x.k === 'if') return either([x.then, x.else].map(choicesIn));
+  if (x.k === 'case') return either([...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])].map(choicesIn));
+  if (x.k === 'let') return choicesIn(x.body);
   const op = callee(x);
-  return within(x.k === 'let' ? x.body : op?.recursive ? undefined : op?.body);
+  return op?.recursive ? [] : choicesIn(op?.body);
 }
 
 /** A constant set beside one that depends on the state counts too, because the label then lacks both values. */

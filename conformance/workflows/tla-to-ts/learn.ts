@@ -99,7 +99,7 @@ export function learn(model: Model, options: LearnOptions): Learned {
   const program = compileProgram(bare, plainLayout(model.module));
   const shapes = new Shapes(model.heap);
   const variables = model.module.variables.map((v) => ({ name: v.name, shape: emptyShape() }));
-  const choices = choicesByAction(program.instances, model.next?.name, (x) => (x.k === 'call' && x.op.k === 'op' ? x.op : undefined));
+  const choices = choicesByAction(program.instances, model.next?.name);
   const hasChoices = [...choices.values()].flat().length > 0;
   const states: (readonly number[])[] = [];
   const search = new Search(program, {
@@ -145,18 +145,11 @@ export function learn(model: Model, options: LearnOptions): Learned {
       // The code must also be offered the elements for which the action is disabled.
       const sources = variables.filter((v) => sets.flatMap(variablesIn).includes(v.name)).flatMap(({ shape }) => elementShapes(shape));
       const source = sources.find(({ known }) => values.every((value) => known.has(value)));
-      return [source ?? shapeOf(model.heap, values)];
+      // These values may be in no state, so they must not widen the types of the messages.
+      return [source ?? new Shapes(model.heap).of(values)];
     }),
     nameSets: nameSets(model),
   };
-}
-
-/** The shape of values that may be in no state, and so must not widen the types of the messages. */
-function shapeOf(heap: Heap, values: readonly number[]): Shape {
-  const shape = emptyShape();
-  const shapes = new Shapes(heap);
-  for (const value of values) shapes.add(shape, value);
-  return shape;
 }
 
 /** A choice from a variable gets the shape of the variable's elements, and `infer` finds the other shapes. */
@@ -184,8 +177,7 @@ function elementShapes({ set, fn, sequence, records }: Shape): readonly Shape[] 
 /** Leaves out operators and infinite sets, because a live binding does not receive them. */
 function learnedConstants(model: Model, shapes: Shapes): Learned['constants'] {
   const learned = (name: string): NonNullable<Learned['constants']> => {
-    const shape = emptyShape();
-    shapes.add(shape, constantValue(model, name));
+    const shape = shapes.of([constantValue(model, name)]);
     // Another model may give the constant another string.
     return [{ name, shape: shape.strings.size === 0 ? shape : { ...shape, text: true } }];
   };
@@ -201,9 +193,7 @@ function learnedActions(instances: Instances, shapes: Shapes): readonly LearnedA
     name: own[0].name,
     parameters: own[0].parameters.map(({ name }, i) => {
       const values = new Set(own.flatMap(({ parameters }) => parameters[i]?.value ?? []));
-      const shape = emptyShape();
-      for (const value of values) shapes.add(shape, value);
-      return { name, shape, values };
+      return { name, shape: shapes.of(values), values };
     }),
   }));
 }
@@ -297,6 +287,12 @@ class Shapes {
 
   constructor(heap: Heap) {
     this.heap = heap;
+  }
+
+  of(values: Iterable<number>): Shape {
+    const shape = emptyShape();
+    for (const value of values) this.add(shape, value);
+    return shape;
   }
 
   /** Widens a shape to include a value. @throws TlaError for a set that cannot be enumerated */
@@ -428,7 +424,7 @@ export function learnFromTypes(module: ResolvedModule, next: string, types: Type
       parameters: parameters.map((p, i) => ({ name: p.name, shape: sorts.shape(given[i], `the parameter ${p.name} of ${name}`) })),
     };
   });
-  const choices = choicesByAction(parts, next, (x) => (x.k === 'call' && x.op.k === 'op' ? x.op : undefined));
+  const choices = choicesByAction(parts, next);
   return {
     module: module.name,
     about: [
@@ -439,7 +435,8 @@ export function learnFromTypes(module: ResolvedModule, next: string, types: Type
     messages: [],
     actions,
     choices: withShapes(choices, variables, (action, { name }) => {
-      const [op, type] = [module.lookup(action), typeFor(types.operators, action)];
+      const op = module.lookup(action);
+      const type = typeFor(types.operators, action);
       if (op?.k !== 'op' || type?.k !== 'operator') return [];
       return [sorts.shape(type.parameters[op.params.findIndex((p) => p.name === name)], name)];
     }),
