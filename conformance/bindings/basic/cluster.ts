@@ -40,7 +40,9 @@ export function cluster<S extends Server, M extends Message, I extends Tagged & 
   inputs: Inputs<M, I>,
   constant: (name: string) => Plain,
 ): Model<System<S, M>, Action<I>> {
-  const [servers, values, maxIndex] = [asNames(constant('Server')), asNames(constant('Value')), asNumber(constant('MaxIndex'))];
+  const servers = asNames(constant('Server'));
+  const values = asNames(constant('Value'));
+  const maxIndex = asNumber(constant('MaxIndex'));
   const assembly: Assembly<number, S, I, M, S, Action<I>> = {
     protocol: {
       init: (_, i) => code.Init(i, servers),

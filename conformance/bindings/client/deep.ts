@@ -22,7 +22,7 @@ export const runs: Readonly<Record<string, Run>> = {
 };
 
 export const deepModels: readonly DeepModel[] = [
-  { name: 'long', config: 'models/MCClientSessionsDeep_long.cfg' },
-  { name: 'crowd', config: 'models/MCClientSessionsDeep_crowd.cfg' },
+  { name: 'long' },
+  { name: 'crowd' },
   { name: 'long_walks', config: 'models/MCClientSessionsDeep_walks.cfg', walks: { count: 8, depth: 200 } },
 ];

@@ -1,17 +1,15 @@
 /** Bugs that client sessions had or could have in real systems, as edits to src/client. */
 
 import { invariants, stepProperties } from '../../../src/client/index.ts';
-import { boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/index.ts';
+import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import { bugStories } from '../common/models.ts';
 import { clientBinding, clientConfig } from './binding.ts';
 
 const ACTIONS = 'src/client/actions.ts';
 const SESSIONS = 'src/client/sessions.ts';
 const PROTOCOL = 'src/client/protocol.ts';
 
-/** Returns the model in which the specification violates the property when it has the same bug. */
-function bugStory(name: string): Story {
-  return { spec: 'spec/client/MCClientSessionsBug.tla', config: `spec/client/bugs/ClientSessions_${name}_bug.cfg` };
-}
+const bugStory = bugStories('client', 'ClientSessions');
 
 const ofTheServers: readonly Mutant[] = [
   {

@@ -4,7 +4,8 @@
  */
 import { compare, type Model, type Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
-import type { Binding, BoundModel, Plain } from '../../runner/index.ts';
+import type { Binding, Plain } from '../../runner/index.ts';
+import { type ListedModel, modelsOf } from './models.ts';
 
 /** Matches the actions that have these fields. A nested object matches in the same way. */
 export type ActionPattern = { readonly type: string; readonly [field: string]: unknown };
@@ -13,7 +14,7 @@ export type ActionPattern = { readonly type: string; readonly [field: string]: u
 export type Run = readonly (ActionPattern | readonly ActionPattern[])[];
 
 /** A default model that starts after a run. Its configuration has `INIT DeepInit`, and `Start = "NAME"` with the name of the run. */
-export type DeepModel = Pick<BoundModel, 'name' | 'config' | 'walks'>;
+export type DeepModel = Pick<ListedModel, 'name' | 'config' | 'walks'>;
 
 /** The code of a deep model. */
 export interface DeepCode<S, A extends Tagged> extends Model<S, A> {
@@ -70,12 +71,10 @@ export function withDeepModels<S, A extends Tagged, V extends string>(
   models: readonly DeepModel[],
 ): Binding<S, A, V> {
   const spec = binding.spec.replace(/\.tla$/, 'Deep.tla');
+  const module = spec.replace(/^.*\/|\.tla$/g, '');
   return {
     ...binding,
-    models: [
-      ...binding.models,
-      ...models.map((model): BoundModel => ({ ...model, spec, size: model.walks === undefined ? 'default' : 'walks' })),
-    ],
+    models: [...binding.models, ...modelsOf(module, models).map((model) => ({ ...model, spec }))],
     code: (constant): Model<S, A> | DeepCode<S, A> => {
       const code = binding.code(constant);
       const start = startOf(constant);

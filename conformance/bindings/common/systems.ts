@@ -1,7 +1,21 @@
 /** Code that the bindings of all message-passing protocols share. */
 
-import { at, kept, type Model, mapOf, type Network, none, type Observed, type System, type Tagged } from '../../../src/core/index.ts';
-import type { HelperCall, OwedStep, SpecStep, Stranger, Tla, TlaValue } from '../../runner/index.ts';
+import { at, kept, mapOf, type Network, none, type Observed, type System, type Tagged } from '../../../src/core/index.ts';
+import {
+  type Abstraction,
+  type HelperCall,
+  type OwedStep,
+  ofPart,
+  type SpecStep,
+  type Stranger,
+  type Tla,
+  type TlaValue,
+} from '../../runner/index.ts';
+
+/** A system, of which only the processes are read. */
+export interface Processes<P> {
+  readonly processes: Readonly<Record<string, P>>;
+}
 
 // These functions select a part of a state. Variables that use the same function are computed together.
 
@@ -18,16 +32,16 @@ export function historyOf<H>(s: { readonly history: H }): H {
 }
 
 /**
- * Returns a function that computes `[i \in names |-> value(processes[i])]`. It converts only the processes that differ from those of its
+ * Computes the variable `[i \in names |-> value(processes[i])]`. It converts only the processes that differ from those of its
  * last call, because the successors of a state share most of their processes and variables.
  */
-export function perProcess<P>(t: Tla, names: readonly string[], value: (p: P) => TlaValue): (all: Readonly<Record<string, P>>) => TlaValue {
+export function perProcess<P>(t: Tla, names: readonly string[], value: (p: P) => TlaValue): Abstraction<Processes<P>> {
   const last = names.map((name): { readonly name: string; process: P | undefined; value: TlaValue } => {
     return { name, process: undefined, value: t.bool(false) };
   });
   const byName = Object.fromEntries(last.map((entry) => [entry.name, entry]));
   let result: TlaValue | undefined;
-  return (all) => {
+  return ofPart(processesOf<Processes<P>['processes']>, (all) => {
     for (const entry of last) {
       const process = at(all, entry.name);
       if (process === entry.process) continue;
@@ -38,42 +52,7 @@ export function perProcess<P>(t: Tla, names: readonly string[], value: (p: P) =>
     }
     result ??= t.fn(names, (name) => at(byName, name).value);
     return result;
-  };
-}
-
-/** An action of server `i`. It has at most one more parameter, which is a server, a set of voters, a term, a value or a read. */
-interface ServerAction {
-  readonly type: string;
-  readonly i: string;
-  readonly j?: string;
-  readonly t?: number;
-  readonly v?: string;
-  readonly r?: string;
-  readonly voters?: readonly string[];
-}
-
-/** Maps an action to the specification's step with the same name and parameters, such as `UpdateTerm(s1, 2)`. */
-export function specStepOf(t: Tla): (a: ServerAction) => SpecStep {
-  const others = ({ j, t: term, v, r, voters }: ServerAction): readonly TlaValue[] => {
-    if (voters !== undefined) return [t.set(voters.map(t.model))];
-    if (term !== undefined) return [t.int(term)];
-    const name = j ?? v ?? r;
-    return name === undefined ? [] : [t.model(name)];
-  };
-  return (a) => ({ name: a.type, parameters: [t.model(a.i), ...others(a)] });
-}
-
-/** Wraps a model so that its actions have the names that the specification uses. */
-export function renamed<S, A extends Tagged, N extends Tagged & { readonly action: A }>(
-  code: Model<S, A>,
-  named: (a: A) => N,
-): Model<S, N> {
-  const name = kept(named);
-  return {
-    init: () => code.init(),
-    actions: (s) => [...code.actions(s)].map(name),
-    next: (s, { action }) => code.next(s, action),
-  };
+  });
 }
 
 /** Marks a step that the server must take once. It need not repeat the step, even if the step is still enabled. */
@@ -92,11 +71,6 @@ export function owedIn<M>(
 }
 
 // To explain a divergence, the runner evaluates a protocol's helper functions on the acting process and on the message that it receives.
-
-/** The part of a system that helpers read. */
-interface Processes<P> {
-  readonly processes: Readonly<Record<string, P>>;
-}
 
 /** Evaluates a function of the code that is also a definition of the specification. `a` is an action or event of process `i`. */
 export type Helper<P, M> = (s: Processes<P>, a: { readonly i: string; readonly m?: M }) => readonly HelperCall[];
@@ -158,17 +132,12 @@ export function strangersOf<P extends object, M, H>(
   message: (to: string, from: string, p: P) => M,
   ...more: readonly ((to: string, p: P) => M)[]
 ): (s: Observed<System<P, M>, H>) => readonly Stranger<Observed<System<P, M>, H>, Received<M>>[] {
-  const known = mapOf(servers, () => new WeakMap<P, readonly { readonly network: Network<M>; readonly action: Received<M> }[]>());
-  return (s) =>
-    servers.flatMap((i) => {
-      const p = at(s.processes, i);
-      let found = at(known, i).get(p);
-      if (found === undefined) {
-        const others = servers.filter((j) => j !== i).slice(0, 1);
-        const sent = [message(i, STRANGER, p), ...others.map((j) => message(j, j, p)), ...more.map((make) => make(i, p))];
-        found = sent.map((m) => ({ network: [m], action: { type: 'Receive', i, m } }));
-        at(known, i).set(p, found);
-      }
-      return found.map(({ network, action }) => ({ in: { ...s, network }, action }));
-    });
+  const known = mapOf(servers, (i) =>
+    kept((p: P): readonly { readonly network: Network<M>; readonly action: Received<M> }[] => {
+      const others = servers.filter((j) => j !== i).slice(0, 1);
+      const sent = [message(i, STRANGER, p), ...others.map((j) => message(j, j, p)), ...more.map((make) => make(i, p))];
+      return sent.map((m) => ({ network: [m], action: { type: 'Receive', i, m } }));
+    }),
+  );
+  return (s) => servers.flatMap((i) => at(known, i)(at(s.processes, i)).map(({ network, action }) => ({ in: { ...s, network }, action })));
 }

@@ -12,11 +12,12 @@ import type {
   MultiPaxosModelConfig,
   MultiPaxosState,
   ObservedMultiPaxos,
+  Reading,
   SnapshotInput,
   Vote,
+  WaitingRead,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import { observed } from '../../../src/system/index.ts';
 import {
   type Abstraction,
   asMap,
@@ -24,20 +25,20 @@ import {
   asNames,
   asNumber,
   type Binding,
-  type BoundModel,
   ofPart,
   type Plain,
-  type Refinement,
-  type SpecStep,
   type Tla,
   type TlaValue,
+  typedAs,
 } from '../../runner/index.ts';
+import { actionTable, type StepOf } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { asked, type Helper, historyOf, networkOf, perProcess, processesOf } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
+import { modelsOf } from '../common/models.ts';
+import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/systems.ts';
+import { scalarFields } from '../common/values.ts';
+import { observedModel } from '../system/model.ts';
 import { coreDeepModels, coreRuns } from './deep.ts';
-import type { Action, Variable } from './generated.ts';
-import { readActions, readVariables } from './reads.ts';
+import { ACTIONS, type Variable } from './generated.ts';
 
 /** The module to check. The mutation runner passes a mutated copy of it. */
 export type Module = typeof code;
@@ -56,6 +57,11 @@ export const EXTENDED_ACTIONS = [
   'SendChunk',
   'ReceiveChunk',
 ] as const;
+
+export const CORE_ACTIONS: readonly (keyof typeof ACTIONS)[] = typedAs(Object.keys(ACTIONS));
+
+/** The actions of snapshots and membership changes. */
+export const FEATURE_ACTIONS = ['TakeSnapshot', 'SendSnapshot', 'InstallSnapshot', 'GoOnProposing', 'HandOver', 'Retire'] as const;
 
 /** An action of MultiPaxos.tla. */
 type CoreAction = Exclude<MultiPaxosAction, SnapshotInput | MembersInput | ExtendedInput>;
@@ -107,9 +113,6 @@ export function multiPaxosHelpers(
   };
 }
 
-/** The table is total, so it does not compile if it lacks a variable or an action of the specification. */
-type Table = Refinement<ObservedMultiPaxos, CoreAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
-
 /** Builds the configuration of the code from the constants of the specification. A quorum size is left out if it is the default. */
 export function multiPaxosConfig(constant: (name: string) => Plain): MultiPaxosModelConfig {
   const replicas = asNames(constant('Replica'));
@@ -151,40 +154,12 @@ export function encoders(t: Tla): Encoders {
   const message = t.cached((m: MultiPaxosMessage) => {
     if (m.type === 'Snapshot')
       return t.record({ to: t.model(m.to), from: t.model(m.from), slot: t.int(m.slot), machine: t.seq(m.machine.map(t.model)) });
-    const head = { type: t.str(m.type), to: t.model(m.to ?? 'Client'), ...('bal' in m && { bal: t.int(m.bal) }) };
-    switch (m.type) {
-      case '1a':
-        return t.record({ ...head, first: t.int(m.first) });
-      case '1b':
-        return t.record({ ...head, from: t.model(m.from), first: t.int(m.first), votes: votes(m.votes) });
-      case '2a':
-        return t.record({ ...head, slot: t.int(m.slot), val: entry(m.val) });
-      case '2b':
-        return t.record({ ...head, from: t.model(m.from), slot: t.int(m.slot) });
-      case 'Heartbeat':
-        return t.record({ ...head, commit: t.int(m.commit), round: t.int(m.round) });
-      case 'HeartbeatReply':
-        return t.record({ ...head, from: t.model(m.from), round: t.int(m.round), missing: t.int(m.missing) });
-      case 'HandOver':
-        return t.record({ ...head, from: t.model(m.from) });
-      case 'SnapshotChunk':
-        return t.record({
-          ...head,
-          from: t.model(m.from),
-          slot: t.int(m.slot),
-          offset: t.int(m.offset),
-          data: t.seq(m.data.map(t.model)),
-          done: t.bool(m.done),
-        });
-      case 'ChunkRequest':
-        return t.record({ ...head, from: t.model(m.from), slot: t.int(m.slot), offset: t.int(m.offset) });
-      case 'ReadIndexRequest':
-        return t.record({ ...head, from: t.model(m.from), read: t.model(m.read) });
-      case 'ReadIndexResponse':
-        return t.record({ ...head, from: t.model(m.from), read: t.model(m.read), index: t.int(m.index) });
-      case 'ReadResponse':
-        return t.record({ ...head, read: t.model(m.read), index: t.int(m.index) });
-    }
+    const fields = scalarFields(t, m);
+    fields.to = t.model(m.to ?? 'Client');
+    if (m.type === '1b') fields.votes = votes(m.votes);
+    if (m.type === '2a') fields.val = entry(m.val);
+    if (m.type === 'SnapshotChunk') fields.data = t.seq(m.data.map(t.model));
+    return t.record(fields);
   });
   return { entry, vote, votes, message };
 }
@@ -218,43 +193,20 @@ function parameters(t: Tla, c: MultiPaxosConfig, a: MultiPaxosAction): readonly 
   }
 }
 
-/** Maps an action of the code to a step of the specification. */
-export type ToSpecStep = (a: MultiPaxosAction) => SpecStep;
+export type ToSpecStep = StepOf<MultiPaxosAction>;
 
 /** The step has the action's own name, as in MultiPaxos.tla. */
 export function multiPaxosSpecStep(t: Tla, c: MultiPaxosConfig): ToSpecStep {
   return (a) => ({ name: a.type, parameters: [t.model(a.i), ...parameters(t, c, a)] });
 }
 
-/** The table of actions, in the order of the specification. */
-function actions(specStep: ToSpecStep): Table['actions'] {
-  const step = (a: MultiPaxosAction): readonly SpecStep[] => [specStep(a)];
-  return {
-    Phase1a: step,
-    Phase1b: step,
-    ReceivePromise: step,
-    BecomeLeader: step,
-    Propose: step,
-    Resend: step,
-    Phase2b: step,
-    ReceiveAccepted: step,
-    Commit: step,
-    Heartbeat: step,
-    HandleHeartbeat: step,
-    HandleHeartbeatReply: step,
-    ...readActions(step),
-    Restart: step,
-    LoseQuorum: step,
-  };
-}
-
 /** A variable that maps each replica to a value computed from its state. */
 export function perReplica(t: Tla, c: MultiPaxosConfig, value: (p: MultiPaxosState) => TlaValue): Abstraction<ObservedMultiPaxos> {
-  return ofPart(processesOf<ObservedMultiPaxos['processes']>, perProcess(t, c.replicas, value));
+  return perProcess(t, c.replicas, value);
 }
 
 /** Computes each variable of MultiPaxos.tla from a state of the code. */
-export function multiPaxosVariables(t: Tla, c: MultiPaxosModelConfig): Table['variables'] {
+export function multiPaxosVariables(t: Tla, c: MultiPaxosModelConfig): Readonly<Record<Variable, Abstraction<ObservedMultiPaxos>>> {
   const v = encoders(t);
   const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
   const acks = t.cached((x: readonly (readonly string[])[]) => t.seq(x.map(names)));
@@ -264,7 +216,11 @@ export function multiPaxosVariables(t: Tla, c: MultiPaxosModelConfig): Table['va
   const cast = t.cached((x: Cast) => t.record({ acc: t.model(x.acc), slot: t.int(x.slot), bal: t.int(x.bal), val: v.entry(x.val) }));
   const votesCast = t.cached((x: readonly Cast[]) => t.set(x.map(cast)));
   const entries = t.cached((x: readonly Entry[]) => t.seq(x.map(v.entry)));
-  const { reading, asked } = readVariables(t, c.reads, names);
+  const waiting = t.cached((x: readonly WaitingRead[]) => t.set(x.map((q) => t.record({ read: t.model(q.read), index: t.int(q.index) }))));
+  const reading = t.cached((x: Reading) =>
+    t.record({ queue: waiting(x.queue), batch: waiting(x.batch), round: t.int(x.round), acks: names(x.acks) }),
+  );
+  const asked = t.cached((x: MultiPaxosHistory['asked']) => t.fn(c.reads, (r) => t.int(x[r] ?? -1)));
   return {
     maxBal: perReplica(t, c, (p) => t.int(p.maxBal)),
     votes: perReplica(t, c, (p) => padded(p.votes, code.Base(p))),
@@ -282,28 +238,23 @@ export function multiPaxosVariables(t: Tla, c: MultiPaxosModelConfig): Table['va
   };
 }
 
-const multiPaxosModels: readonly BoundModel[] = [
-  { name: 'small', config: 'models/MCMultiPaxos_small.cfg', size: 'small' },
-  { name: 'rounds', config: 'models/MCMultiPaxos_rounds.cfg', size: 'default' },
-  { name: 'pair', config: 'models/MCMultiPaxos_pair.cfg', size: 'default' },
-  { name: 'learn', config: 'models/MCMultiPaxos_learn.cfg', size: 'default' },
-  { name: 'gaps', config: 'models/MCMultiPaxos_gaps.cfg', size: 'default' },
-  { name: 'flexible', config: 'models/MCMultiPaxos_flexible.cfg', size: 'default' },
-  { name: 'recovery', config: 'models/MCMultiPaxos_recovery.cfg', size: 'default' },
-  { name: 'again', config: 'models/MCMultiPaxos_again.cfg', size: 'default' },
-  { name: 'ballots_small', config: 'models/MCMultiPaxos_ballots_small.cfg', size: 'default' },
-  { name: 'catchup', config: 'models/MCMultiPaxos_catchup.cfg', size: 'large' },
-  { name: 'reads', config: 'models/MCMultiPaxos_reads.cfg', size: 'large' },
-  { name: 'ballots', config: 'models/MCMultiPaxos_ballots.cfg', size: 'large' },
-  { name: 'slots', config: 'models/MCMultiPaxos_slots.cfg', size: 'large' },
-  { name: 'walks', config: 'models/MCMultiPaxos_walks.cfg', size: 'walks' },
-  {
-    name: 'walks_five',
-    config: 'models/MCMultiPaxos_walks_five.cfg',
-    size: 'walks',
-    walks: { count: 1, depth: 150, rare: ['Phase1a', 'Restart', 'LoseQuorum'] },
-  },
-];
+const multiPaxosModels = modelsOf('MCMultiPaxos', [
+  { name: 'small', size: 'small' },
+  { name: 'rounds' },
+  { name: 'pair' },
+  { name: 'learn' },
+  { name: 'gaps' },
+  { name: 'flexible' },
+  { name: 'recovery' },
+  { name: 'again' },
+  { name: 'ballots_small' },
+  { name: 'catchup', size: 'large' },
+  { name: 'reads', size: 'large' },
+  { name: 'ballots', size: 'large' },
+  { name: 'slots', size: 'large' },
+  { name: 'walks', size: 'walks' },
+  { name: 'walks_five', walks: { count: 1, depth: 150, rare: ['Phase1a', 'Restart', 'LoseQuorum'] } },
+]);
 
 /** The file that contains an action of the code. */
 export function fileOf(action: string): string {
@@ -320,31 +271,21 @@ export function multiPaxosBinding(
   assembly: typeof code.multiPaxos = code.multiPaxos,
   own: Operators = code,
 ): Binding<ObservedMultiPaxos, CoreAction, Variable> {
-  const core = excluding(assembly, [
-    'TakeSnapshot',
-    'SendSnapshot',
-    'InstallSnapshot',
-    'GoOnProposing',
-    'HandOver',
-    'Retire',
-    ...EXTENDED_ACTIONS,
-  ]);
+  const core = excluding(assembly, [...FEATURE_ACTIONS, ...EXTENDED_ACTIONS]);
   const binding: Binding<ObservedMultiPaxos, CoreAction, Variable> = {
     protocol: 'multi-paxos',
     spec: 'spec/multi-paxos/MCMultiPaxos.tla',
     models: multiPaxosModels,
     code: (constant) => {
       const config = multiPaxosConfig(constant);
-      return observed<MultiPaxosState, MultiPaxosMessage, CoreAction, MultiPaxosHistory>(
-        rememberingModel(core, config),
-        code.multiPaxosObserver(config),
-      );
+      return observedModel(core, config, code.multiPaxosObserver(config));
     },
-    refinement: (t, constant): Table => {
+    refinement: (t, constant) => {
       const config = multiPaxosConfig(constant);
+      const specStep = multiPaxosSpecStep(t, config);
       return {
         variables: multiPaxosVariables(t, config),
-        actions: actions(multiPaxosSpecStep(t, config)),
+        actions: actionTable(CORE_ACTIONS, (a: CoreAction) => [specStep(a)]),
         helpers: multiPaxosHelpers(t, config, own),
       };
     },

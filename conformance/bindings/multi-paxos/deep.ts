@@ -1,5 +1,4 @@
 /** The deep models of MultiPaxos, and the runs that they start after. */
-import { mapValues } from '../../../src/core/index.ts';
 import type { ActionPattern, DeepModel, Run } from '../common/deep.ts';
 
 /** One pattern of this type for each replica. */
@@ -47,10 +46,7 @@ export const coreRuns: Readonly<Record<string, Run>> = {
   ],
 };
 
-export const coreDeepModels: readonly DeepModel[] = [
-  { name: 'duel', config: 'models/MCMultiPaxosDeep_duel.cfg' },
-  { name: 'returned', config: 'models/MCMultiPaxosDeep_returned.cfg' },
-];
+export const coreDeepModels: readonly DeepModel[] = [{ name: 'duel' }, { name: 'returned' }];
 
 /** r1 leads, and three replicas have committed six slots. */
 const sixSlots: Run = [
@@ -74,7 +70,7 @@ const behind: Run = [
 
 const OTHERS = ['r2', 'r3', 'r4', 'r5'];
 
-const runs: Readonly<Record<string, Run>> = {
+export const extendedRuns: Readonly<Record<string, Run>> = {
   // r3 has told the leader that it is behind.
   follower: [
     ...behind,
@@ -137,23 +133,14 @@ const runs: Readonly<Record<string, Run>> = {
   ],
 };
 
-/** The binding of MultiPaxosExtended.tla wraps each action of the code, and puts `Do` before its name. */
-function wrapped(action: ActionPattern): ActionPattern {
-  return action.type === 'Lose' ? action : { type: `Do${action.type}`, action };
-}
-
-export const extendedRuns: Readonly<Record<string, Run>> = mapValues(runs, (run) =>
-  run.map((step) => ('type' in step ? wrapped(step) : step.map(wrapped))),
-);
-
 export const extendedDeepModels: readonly DeepModel[] = [
-  { name: 'follower', config: 'models/MCMultiPaxosExtendedDeep_follower.cfg' },
-  { name: 'candidate', config: 'models/MCMultiPaxosExtendedDeep_candidate.cfg' },
-  { name: 'overtaken', config: 'models/MCMultiPaxosExtendedDeep_overtaken.cfg' },
-  { name: 'stale', config: 'models/MCMultiPaxosExtendedDeep_stale.cfg' },
-  { name: 'undo', config: 'models/MCMultiPaxosExtendedDeep_undo.cfg' },
-  { name: 'detour', config: 'models/MCMultiPaxosExtendedDeep_detour.cfg' },
-  { name: 'five', config: 'models/MCMultiPaxosExtendedDeep_five.cfg' },
+  { name: 'follower' },
+  { name: 'candidate' },
+  { name: 'overtaken' },
+  { name: 'stale' },
+  { name: 'undo' },
+  { name: 'detour' },
+  { name: 'five' },
 ];
 
 /** Running replicas receive all messages except the replies to heartbeats. */

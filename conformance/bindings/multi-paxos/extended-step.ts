@@ -1,5 +1,5 @@
 /** Binds running replicas to MultiPaxosExtended.tla. The models include the exact settings of servers, with their ballots by name. */
-import { at, mapOf, none } from '../../../src/core/index.ts';
+import { at, mapOf, mapValues, none } from '../../../src/core/index.ts';
 import type {
   MultiPaxosInput,
   MultiPaxosMessage,
@@ -9,18 +9,18 @@ import type {
   ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import { observed } from '../../../src/system/index.ts';
-import { asNumber, type Binding, type BoundModel, type OwedStep, type Refinement } from '../../runner/index.ts';
-import { owedByServer } from '../common/by-server.ts';
+import { asNumber, type Binding, type OwedStep, type Refinement } from '../../runner/index.ts';
+import { actionTable } from '../common/actions.ts';
+import { owedByServer, rememberingObserver } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
+import { modelsOf } from '../common/models.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
-import { rememberingObserver } from '../system/remember.ts';
+import { observedModel } from '../system/model.ts';
 import type { Module, ToSpecStep } from './binding.ts';
 import { stepDeepModels, stepRuns } from './deep.ts';
 import { type ExtendedVariable, extendedConfig, extendedSpecStep, extendedVariables, type Lose, loseStep, lossy } from './extended.ts';
 import { commandsFor, eventProperties, isIgnored, membershipProperties } from './running.ts';
-import { coreEvents, plannedSteps } from './step.ts';
+import { coreEvents, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
 
 type Action = MultiPaxosStepAction | Lose;
 type Table = Refinement<ObservedMultiPaxos, Action, ExtendedVariable>;
@@ -88,42 +88,20 @@ function misplacedPromise(
 
 /** The properties are about replicas, so they hold trivially when the network loses messages. */
 function exceptLosses(properties: ReturnType<typeof eventProperties>): NonNullable<Table['properties']> {
-  const holds = (name: string) => (a: Action, to: ObservedMultiPaxos, from: ObservedMultiPaxos) =>
-    a.type === 'Lose' || at(properties, name)(a, to, from);
-  return mapOf(Object.keys(properties), holds);
+  return mapValues(properties, (holds) => (a, to, from) => a.type === 'Lose' || holds(a, to, from));
 }
 
 /** The events that undo progress, so random walks take them rarely. */
 const rare = ['ElectionTimeout', 'Restart', 'QuorumTimeout', 'TakeSnapshot'];
 
-const models: readonly BoundModel[] = [
-  { name: 'reads', config: 'models/MCMultiPaxosExtended_step_reads.cfg', size: 'default' },
-  { name: 'members', config: 'models/MCMultiPaxosExtended_step_members.cfg', size: 'default' },
-  {
-    name: 'server',
-    config: 'models/MCMultiPaxosExtended_step_server.cfg',
-    size: 'walks',
-    walks: { count: 1, depth: 450, rare },
-  },
-  {
-    name: 'accept_two',
-    config: 'models/MCMultiPaxosExtended_step_accept_two.cfg',
-    size: 'walks',
-    walks: { count: 1, depth: 300, rare },
-  },
-  {
-    name: 'accept_one',
-    config: 'models/MCMultiPaxosExtended_step_accept_one.cfg',
-    size: 'walks',
-    walks: { count: 1, depth: 200, rare },
-  },
-  {
-    name: 'options',
-    config: 'models/MCMultiPaxosExtended_step_options.cfg',
-    size: 'walks',
-    walks: { count: 1, depth: 400, rare },
-  },
-];
+const models = modelsOf('MCMultiPaxosExtended_step', [
+  { name: 'reads' },
+  { name: 'members' },
+  { name: 'server', walks: { count: 1, depth: 450, rare } },
+  { name: 'accept_two', walks: { count: 1, depth: 300, rare } },
+  { name: 'accept_one', walks: { count: 1, depth: 200, rare } },
+  { name: 'options', walks: { count: 1, depth: 400, rare } },
+]);
 
 /** The binding of running replicas with all options. */
 export function multiPaxosExtendedStepBinding(own: Module = code): Binding<ObservedMultiPaxos, Action, ExtendedVariable> {
@@ -135,7 +113,7 @@ export function multiPaxosExtendedStepBinding(own: Module = code): Binding<Obser
     models,
     code: (constant) => {
       const config = extendedConfig(constant);
-      const system = observed(rememberingModel(own.multiPaxosMembersStep, config), rememberingObserver(own.multiPaxosStepObserver(config)));
+      const system = observedModel(own.multiPaxosMembersStep, config, rememberingObserver(own.multiPaxosStepObserver(config)));
       return lossy(system, config, asNumber(constant('MaxInbox')));
     },
     refinement: (t, constant): Table => {
@@ -146,11 +124,7 @@ export function multiPaxosExtendedStepBinding(own: Module = code): Binding<Obser
         variables: extendedVariables(t, config),
         actions: {
           ...coreEvents(planned, specStep),
-          TransferLeadership: planned,
-          AddLearner: planned,
-          AddServer: planned,
-          RemoveServer: planned,
-          ChangeVoters: planned,
+          ...actionTable(MEMBERSHIP_EVENTS, planned),
           TakeSnapshot: planned,
           Lose: loseStep(t),
         },

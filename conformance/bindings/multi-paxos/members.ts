@@ -1,9 +1,8 @@
-/** Binds spec/multi-paxos/MultiPaxosMembers.tla to the actions of src/multi-paxos. members-step.ts does the same for running replicas. */
-import { type Model, none } from '../../../src/core/index.ts';
-import type { MultiPaxosAction, MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
+/** Binds spec/multi-paxos/MultiPaxosMembers.tla to src/multi-paxos, for single actions and for running replicas. */
+import { at, mapOf, none } from '../../../src/core/index.ts';
+import type { MultiPaxosAction, MultiPaxosMessage, MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { multiPaxos as server } from '../../../src/replica/protocols/multi-paxos.ts';
-import { observed } from '../../../src/system/index.ts';
 import {
   type Abstraction,
   asMap,
@@ -11,16 +10,20 @@ import {
   asNames,
   asNumber,
   type Binding,
-  type BoundModel,
+  type OwedStep,
   type Plain,
-  type SpecStep,
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
-import { renamed } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
+import { actionTable, grouped, type Named } from '../common/actions.ts';
+import { owedByServer, rememberingObserver } from '../common/by-server.ts';
+import { modelsOf } from '../common/models.ts';
+import { once, owedIn, strangersOf } from '../common/systems.ts';
+import { observedModel } from '../system/model.ts';
 import { fileOf, type Module, multiPaxosSpecStep, perReplica, type ToSpecStep } from './binding.ts';
+import { commandsFor, eventProperties, membershipProperties } from './running.ts';
 import { type SnapshotVariable, snapshotsConfig, snapshotsVariables } from './snapshots.ts';
+import { coreEvents, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
 
 export type MembersVariable = SnapshotVariable | 'current' | 'heard';
 
@@ -32,7 +35,7 @@ export function membersConfig(constant: (name: string) => Plain): MultiPaxosMode
   const { acceptSize: _, prepareSize: __, ...model } = snapshotsConfig(constant);
   const voters = asNames(constant('FirstVoters'));
   const quorum = asNumber(constant('AcceptQuorum'));
-  const changes = Object.fromEntries([...asMap(constant('Change'))].map(([v, names]) => [asName(v), asNames(names)]));
+  const changes = Object.fromEntries([...asMap(constant('Change'))].map(([v, wanted]) => [asName(v), asNames(wanted)]));
   return {
     ...server.config(voters, (machine) => machine, model.replicas, undefined, quorum === 0 ? undefined : quorum),
     ...model,
@@ -43,11 +46,11 @@ export function membersConfig(constant: (name: string) => Plain): MultiPaxosMode
 
 /** Computes each variable of MultiPaxosMembers.tla from a state of the code. */
 export function membersVariables(t: Tla, c: MultiPaxosModelConfig): Readonly<Record<MembersVariable, Abstraction<ObservedMultiPaxos>>> {
-  const names = (x: readonly string[] = none()): TlaValue => t.set(x.map(t.model));
+  const nameSet = (x: readonly string[] = none()): TlaValue => t.set(x.map(t.model));
   return {
     ...snapshotsVariables(t, c),
-    current: perReplica(t, c, (p) => names(p.reading.current)),
-    heard: perReplica(t, c, (p) => names(p.reading.heard)),
+    current: perReplica(t, c, (p) => nameSet(p.reading.current)),
+    heard: perReplica(t, c, (p) => nameSet(p.reading.heard)),
   };
 }
 
@@ -67,39 +70,25 @@ const NAMES = {
 } as const;
 
 type Name = (typeof NAMES)[keyof typeof NAMES] | 'AsBefore';
+const names = grouped<Name>(NAMES, 'AsBefore');
 
-function nameOf({ type }: MultiPaxosAction): Name {
-  const names: Readonly<Partial<Record<MultiPaxosAction['type'], Name>>> = NAMES;
-  return names[type] ?? 'AsBefore';
+function membersSpecStep(t: Tla, c: MultiPaxosModelConfig): ToSpecStep {
+  return names.stepOf(multiPaxosSpecStep(t, c));
 }
 
-export function membersSpecStep(t: Tla, c: MultiPaxosModelConfig): ToSpecStep {
-  const specStep = multiPaxosSpecStep(t, c);
-  return (a) => {
-    const name = nameOf(a);
-    return { name, parameters: name === 'AsBefore' ? [] : specStep(a).parameters };
-  };
-}
-
-const membersModels: readonly BoundModel[] = [
-  { name: 'small', config: 'models/MCMultiPaxosMembers_small.cfg', size: 'small' },
-  { name: 'reads', config: 'models/MCMultiPaxosMembers_reads.cfg', size: 'default' },
-  { name: 'quorum', config: 'models/MCMultiPaxosMembers_quorum.cfg', size: 'default' },
-  { name: 'batches', config: 'models/MCMultiPaxosMembers_batches.cfg', size: 'default' },
-  { name: 'successor', config: 'models/MCMultiPaxosMembers_successor.cfg', size: 'default' },
-  { name: 'waits', config: 'models/MCMultiPaxosMembers_waits.cfg', size: 'default' },
-  { name: 'forgets', config: 'models/MCMultiPaxosMembers_forgets.cfg', size: 'default' },
-  { name: 'leaders', config: 'models/MCMultiPaxosMembers_leaders.cfg', size: 'default' },
-  { name: 'behind', config: 'models/MCMultiPaxosMembers_behind.cfg', size: 'large' },
-  { name: 'learners', config: 'models/MCMultiPaxosMembers_learners.cfg', size: 'large' },
-  { name: 'walks', config: 'models/MCMultiPaxosMembers_walks.cfg', size: 'walks', walks: { count: 1, depth: 120 } },
-];
-
-/** An action of the code, with its name in MultiPaxosMembers.tla. */
-interface Named {
-  readonly type: Name;
-  readonly action: MultiPaxosAction;
-}
+const membersModels = modelsOf('MCMultiPaxosMembers', [
+  { name: 'small', size: 'small' },
+  { name: 'reads' },
+  { name: 'quorum' },
+  { name: 'batches' },
+  { name: 'successor' },
+  { name: 'waits' },
+  { name: 'forgets' },
+  { name: 'leaders' },
+  { name: 'behind', size: 'large' },
+  { name: 'learners', size: 'large' },
+  { name: 'walks', walks: { count: 1, depth: 120 } },
+]);
 
 function sourceOf(type: Name): { readonly file: string; readonly name: string } {
   const [name] = Object.entries(NAMES).find(([, inSpec]) => inSpec === type) ?? [];
@@ -107,39 +96,72 @@ function sourceOf(type: Name): { readonly file: string; readonly name: string } 
 }
 
 /** The binding of MultiPaxos with membership changes. */
-export function membersBinding(own: Module = code): Binding<ObservedMultiPaxos, Named, MembersVariable> {
+export function membersBinding(own: Module = code): Binding<ObservedMultiPaxos, Named<MultiPaxosAction, Name>, MembersVariable> {
   return {
     protocol: 'multi-paxos',
     part: 'members',
     spec: 'spec/multi-paxos/MCMultiPaxosMembers.tla',
     models: membersModels,
-    code: (constant): Model<ObservedMultiPaxos, Named> => {
+    code: (constant) => {
       const config = membersConfig(constant);
-      const system = observed(rememberingModel(own.multiPaxosMembers, config), code.multiPaxosObserver(config));
-      return renamed(system, (action): Named => ({ type: nameOf(action), action }));
+      return names.model(observedModel(own.multiPaxosMembers, config, code.multiPaxosObserver(config)));
+    },
+    refinement: (t, constant) => {
+      const config = membersConfig(constant);
+      return { variables: membersVariables(t, config), actions: names.table(membersSpecStep(t, config)) };
+    },
+    source: sourceOf,
+  };
+}
+
+/** The binding of running replicas with membership changes. */
+export function membersStepBinding(own: Module = code): Binding<ObservedMultiPaxos, code.MultiPaxosStepAction, MembersVariable> {
+  return {
+    protocol: 'multi-paxos',
+    part: 'members/step',
+    relation: 'refines',
+    spec: 'spec/multi-paxos/MCMultiPaxosMembers.tla',
+    models: modelsOf('MCMultiPaxosMembers_step', [
+      { name: 'votes', config: 'models/MCMultiPaxosMembers_step.cfg' },
+      { name: 'joins' },
+      { name: 'asks' },
+      { name: 'returns' },
+      { name: 'open' },
+    ]),
+    code: (constant) => {
+      const config = membersConfig(constant);
+      return observedModel(own.multiPaxosMembersStep, config, rememberingObserver(own.multiPaxosStepObserver(config)));
     },
     refinement: (t, constant) => {
       const config = membersConfig(constant);
       const specStep = membersSpecStep(t, config);
-      const step = ({ action }: Named): readonly SpecStep[] => [specStep(action)];
+      const planned = plannedSteps(config, own, specStep);
+      const followUpsOf = mapOf(config.replicas, (i) =>
+        (['BecomeLeader', 'GoOnProposing', 'Commit', 'AnswerReads'] as const).map((type) => specStep({ type, i })),
+      );
       return {
         variables: membersVariables(t, config),
-        actions: {
-          BecomeLeaderOfVoters: step,
-          GoOnProposing: step,
-          ProposeToVoters: step,
-          CommitByVoters: step,
-          HearReply: step,
-          HandOver: step,
-          Retire: step,
-          ReadOfVoters: step,
-          AnswerReadsOfVoters: step,
-          TakeSettledSnapshot: step,
-          LoseQuorumOfVoters: step,
-          AsBefore: step,
-        },
+        actions: { ...coreEvents(planned, specStep), TakeSnapshot: planned, ...actionTable(MEMBERSHIP_EVENTS, planned) },
+        // A replica must take the requested action if it is enabled, and then every action that no later event would trigger.
+        owed: owedByServer((event, _, before): readonly OwedStep<ObservedMultiPaxos>[] => {
+          const { type, i, ...a } = event;
+          const followUps = at(followUpsOf, i);
+          if (event.type === 'Receive' && event.m.type === 'HeartbeatReply') {
+            const heard = specStep({ type: 'HandleHeartbeatReply', i, m: event.m });
+            // The replica has received only this message, so the others are removed from the network.
+            return [...owedIn([event.m], once(heard)), ...followUps];
+          }
+          if (event.type === 'QuorumTimeout') return [specStep({ ...event, type: 'LoseQuorum' })];
+          if (type === 'TakeSnapshot') return [...followUps, once(specStep({ type, i }))];
+          if ('v' in a) return [...followUps, once(specStep({ type: 'Propose', i, v: a.v }))];
+          if (type === 'TransferLeadership' && 'j' in a) return [...followUps, once(specStep({ type: 'HandOver', i, j: a.j }))];
+          const changes = commandsFor(config, event, before).map((v) => specStep({ type: 'Propose', i, v }));
+          return [...followUps, ...changes.map((step) => ({ ...step, unless: changes }))];
+        }),
+        properties: { ...membershipProperties(config, own), ...eventProperties(config, own) },
+        strangers: strangersOf(config.replicas, (to, from, { maxBal }): MultiPaxosMessage => ({ type: 'HandOver', to, from, bal: maxBal })),
       };
     },
-    source: sourceOf,
+    source: () => ({ file: 'src/multi-paxos/step.ts', name: 'step' }),
   };
 }

@@ -1,12 +1,10 @@
 /** Plausible bugs in follower reads, snapshots in chunks and retained slots, as edits to src/multi-paxos. */
-import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { bugStories } from '../common/models.ts';
 import { multiPaxosExtendedBinding } from './extended.ts';
 import { multiPaxosExtendedStepBinding } from './extended-step.ts';
 
-/** A model of MultiPaxosExtended.tla with the same mistake. */
-function story(name: string): Story {
-  return { spec: 'spec/multi-paxos/MCMultiPaxosExtendedBug.tla', config: `spec/multi-paxos/bugs/MultiPaxosExtended_${name}_bug.cfg` };
-}
+const story = bugStories('multi-paxos', 'MultiPaxosExtended');
 
 const mutants: readonly Mutant[] = [
   {

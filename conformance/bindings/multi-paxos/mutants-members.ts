@@ -1,15 +1,12 @@
 /** Plausible bugs in an implementation of membership changes, as edits to src/multi-paxos. */
-import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
-import { membersBinding } from './members.ts';
-import { membersStepBinding } from './members-step.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { bugStories } from '../common/models.ts';
+import { membersBinding, membersStepBinding } from './members.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';
 const LOG = 'src/multi-paxos/log.ts';
 
-/** A model of MultiPaxosMembers.tla with the same mistake. */
-function story(name: string): Story {
-  return { spec: 'spec/multi-paxos/MCMultiPaxosMembersBug.tla', config: `spec/multi-paxos/bugs/MultiPaxosMembers_${name}_bug.cfg` };
-}
+const story = bugStories('multi-paxos', 'MultiPaxosMembers');
 
 const mutants: readonly Mutant[] = [
   {

@@ -7,17 +7,15 @@ import {
   snapshotInvariants,
   stepProperties,
 } from '../../../src/multi-paxos/index.ts';
-import { type Bound, boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import { bugStories } from '../common/models.ts';
 import { snapshotsBinding, snapshotsConfig, snapshotsStepBinding } from './snapshots.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';
 const PROTOCOL = 'src/multi-paxos/protocol.ts';
 const SNAPSHOTS = 'src/multi-paxos/snapshots.ts';
 
-/** A model of MultiPaxosSnapshots.tla with the same mistake. */
-function story(name: string): Story {
-  return { spec: 'spec/multi-paxos/MCMultiPaxosSnapshotsBug.tla', config: `spec/multi-paxos/bugs/MultiPaxosSnapshots_${name}_bug.cfg` };
-}
+const story = bugStories('multi-paxos', 'MultiPaxosSnapshots');
 
 const mutants: readonly Mutant[] = [
   {

@@ -1,6 +1,7 @@
 /** Plausible bugs in an implementation of MultiPaxos, as edits to src/multi-paxos. */
 import { invariants, stepProperties } from '../../../src/multi-paxos/index.ts';
-import { boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/index.ts';
+import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import { bugStories } from '../common/models.ts';
 import { type Module, multiPaxosBinding, multiPaxosConfig } from './binding.ts';
 import { extendedBounds } from './mutants-extended.ts';
 import { membersBounds } from './mutants-members.ts';
@@ -12,10 +13,7 @@ const READS = 'src/multi-paxos/reads.ts';
 const LOG = 'src/multi-paxos/log.ts';
 const PROTOCOL = 'src/multi-paxos/protocol.ts';
 
-/** A model of the specification that contains the same bug, and shows which property it violates. */
-function bugStory(name: string): Story {
-  return { spec: 'spec/multi-paxos/MCMultiPaxosBug.tla', config: `spec/multi-paxos/bugs/MultiPaxos_${name}_bug.cfg` };
-}
+const bugStory = bugStories('multi-paxos', 'MultiPaxos');
 
 /** The mutants of single-decree Paxos, adapted to MultiPaxos. M1 corresponds to X1, and so on. */
 const paxos: readonly Mutant[] = [

@@ -1,31 +1,19 @@
 /** Binds spec/multi-paxos/MultiPaxosSnapshots.tla to src/multi-paxos, for single actions and for running replicas. */
-import { at, type Model, none } from '../../../src/core/index.ts';
+import { at, none } from '../../../src/core/index.ts';
 import type {
   MultiPaxosAction,
-  MultiPaxosHistory,
   MultiPaxosMessage,
   MultiPaxosModelConfig,
-  MultiPaxosState,
   MultiPaxosStepAction,
   ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import { observed } from '../../../src/system/index.ts';
-import {
-  type Abstraction,
-  asNames,
-  type Binding,
-  type BoundModel,
-  type OwedStep,
-  ofPart,
-  type Plain,
-  type SpecStep,
-  type Tla,
-} from '../../runner/index.ts';
-import { owedByServer } from '../common/by-server.ts';
-import { networkOf, once, owedIn, renamed, strangersOf } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
-import { rememberingObserver } from '../system/remember.ts';
+import { type Abstraction, asNames, type Binding, type OwedStep, ofPart, type Plain, type Tla } from '../../runner/index.ts';
+import { grouped, type Named } from '../common/actions.ts';
+import { owedByServer, rememberingObserver } from '../common/by-server.ts';
+import { modelsOf } from '../common/models.ts';
+import { networkOf, once, owedIn, strangersOf } from '../common/systems.ts';
+import { observedModel } from '../system/model.ts';
 import {
   encoders,
   excluding,
@@ -35,7 +23,6 @@ import {
   multiPaxosSpecStep,
   multiPaxosVariables,
   perReplica,
-  type ToSpecStep,
 } from './binding.ts';
 import type { Variable } from './generated.ts';
 import { coreEvents, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
@@ -59,60 +46,41 @@ export function snapshotsVariables(t: Tla, c: MultiPaxosModelConfig): Readonly<R
   };
 }
 
-/** An action of the code, with its name in MultiPaxosSnapshots.tla. All actions that snapshots do not affect are called `Otherwise`. */
-interface Named {
-  readonly type: 'Phase1bSinceBase' | 'TakeSnapshot' | 'SendSnapshot' | 'InstallSnapshot' | 'Otherwise';
-  readonly action: MultiPaxosAction;
-}
+/** The names in MultiPaxosSnapshots.tla. All actions that snapshots do not affect are called `Otherwise`. */
+const NAMES = {
+  Phase1b: 'Phase1bSinceBase',
+  TakeSnapshot: 'TakeSnapshot',
+  SendSnapshot: 'SendSnapshot',
+  InstallSnapshot: 'InstallSnapshot',
+} as const;
 
-function nameOf({ type }: MultiPaxosAction): Named['type'] {
-  if (type === 'Phase1b') return 'Phase1bSinceBase';
-  return type === 'TakeSnapshot' || type === 'SendSnapshot' || type === 'InstallSnapshot' ? type : 'Otherwise';
-}
+type Name = (typeof NAMES)[keyof typeof NAMES] | 'Otherwise';
+const names = grouped<Name>(NAMES, 'Otherwise');
 
-function snapshotsSpecStep(t: Tla, c: MultiPaxosModelConfig): ToSpecStep {
-  const specStep = multiPaxosSpecStep(t, c);
-  return (a) => {
-    const name = nameOf(a);
-    return { name, parameters: name === 'Otherwise' ? [] : specStep(a).parameters };
-  };
-}
-
-const snapshotsModels: readonly BoundModel[] = [
-  { name: 'small', config: 'models/MCMultiPaxosSnapshots_small.cfg', size: 'small' },
-  { name: 'crash', config: 'models/MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
-  { name: 'asks', config: 'models/MCMultiPaxosSnapshots_asks.cfg', size: 'default' },
-  { name: 'misses', config: 'models/MCMultiPaxosSnapshots_misses.cfg', size: 'default' },
-  { name: 'reads', config: 'models/MCMultiPaxosSnapshots_reads.cfg', size: 'default' },
-  { name: 'slots', config: 'models/MCMultiPaxosSnapshots_slots.cfg', size: 'default' },
-  {
-    name: 'walks',
-    config: 'models/MCMultiPaxosSnapshots_walks.cfg',
-    size: 'walks',
-    walks: { count: 1, depth: 150, rare: ['TakeSnapshot'] },
-  },
-];
+const snapshotsModels = modelsOf('MCMultiPaxosSnapshots', [
+  { name: 'small', size: 'small' },
+  { name: 'crash' },
+  { name: 'asks' },
+  { name: 'misses' },
+  { name: 'reads' },
+  { name: 'slots' },
+  { name: 'walks', walks: { count: 1, depth: 150, rare: ['TakeSnapshot'] } },
+]);
 
 /** The binding of MultiPaxos with snapshots. */
-export function snapshotsBinding(own: Module = code): Binding<ObservedMultiPaxos, Named, SnapshotVariable> {
+export function snapshotsBinding(own: Module = code): Binding<ObservedMultiPaxos, Named<MultiPaxosAction, Name>, SnapshotVariable> {
   return {
     protocol: 'multi-paxos',
     part: 'snapshots',
     spec: 'spec/multi-paxos/MCMultiPaxosSnapshots.tla',
     models: snapshotsModels,
-    code: (constant): Model<ObservedMultiPaxos, Named> => {
+    code: (constant) => {
       const config = snapshotsConfig(constant);
-      const system = observed(rememberingModel(own.multiPaxosSnapshots, config), code.multiPaxosObserver(config));
-      return renamed(system, (action): Named => ({ type: nameOf(action), action }));
+      return names.model(observedModel(own.multiPaxosSnapshots, config, code.multiPaxosObserver(config)));
     },
     refinement: (t, constant) => {
       const config = snapshotsConfig(constant);
-      const specStep = snapshotsSpecStep(t, config);
-      const step = ({ action }: Named): readonly SpecStep[] => [specStep(action)];
-      return {
-        variables: snapshotsVariables(t, config),
-        actions: { Phase1bSinceBase: step, TakeSnapshot: step, SendSnapshot: step, InstallSnapshot: step, Otherwise: step },
-      };
+      return { variables: snapshotsVariables(t, config), actions: names.table(names.stepOf(multiPaxosSpecStep(t, config))) };
     },
     source: (type) => {
       const name = type === 'Phase1bSinceBase' ? 'Phase1b' : type;
@@ -132,20 +100,14 @@ export function snapshotsStepBinding(own: Module = code): Binding<ObservedMultiP
     part: 'snapshots/step',
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxosSnapshots.tla',
-    models: [
-      { name: 'crash', config: 'models/MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
-      { name: 'again', config: 'models/MCMultiPaxosSnapshots_step.cfg', size: 'default' },
-    ],
+    models: modelsOf('MCMultiPaxosSnapshots', [{ name: 'crash' }, { name: 'again', config: 'models/MCMultiPaxosSnapshots_step.cfg' }]),
     code: (constant) => {
       const config = snapshotsConfig(constant);
-      return observed<MultiPaxosState, MultiPaxosMessage, SnapshotsEvent, MultiPaxosHistory>(
-        rememberingModel(assembly, config),
-        rememberingObserver(own.multiPaxosStepObserver(config)),
-      );
+      return observedModel(assembly, config, rememberingObserver(own.multiPaxosStepObserver(config)));
     },
     refinement: (t, constant) => {
       const config = snapshotsConfig(constant);
-      const specStep = snapshotsSpecStep(t, config);
+      const specStep = names.stepOf(multiPaxosSpecStep(t, config));
       const planned = plannedSteps(config, own, specStep);
       return {
         variables: snapshotsVariables(t, config),
@@ -166,7 +128,8 @@ export function snapshotsStepBinding(own: Module = code): Binding<ObservedMultiP
           /** A replica starts a new ballot after installing a snapshot if and only if it was collecting promises. */
           AsksAgain: (a, to, from) => {
             if (a.type !== 'Receive' || a.m.type !== 'Snapshot') return true;
-            const [before, after] = [at(from.processes, a.i), at(to.processes, a.i)];
+            const before = at(from.processes, a.i);
+            const after = at(to.processes, a.i);
             const mayAsk = code.actions.Phase1a(config, a.i, before) !== undefined;
             return after.maxBal > before.maxBal === (before.phase === 'prepare' && a.m.slot > before.commit && mayAsk);
           },

@@ -15,12 +15,11 @@ import type {
   ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../runner/index.ts';
-import { owedByServer } from '../common/by-server.ts';
+import type { Binding, OwedStep, Refinement } from '../../runner/index.ts';
+import { owedByServer, type Planned, plannedByServer, rememberingObserver } from '../common/by-server.ts';
+import { modelsOf } from '../common/models.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
-import { perEvent, rememberingObserver } from '../system/remember.ts';
+import { observedModel } from '../system/model.ts';
 import {
   excluding,
   multiPaxosConfig,
@@ -33,16 +32,11 @@ import {
 import type { Variable } from './generated.ts';
 
 /** These models allow more heartbeats than the others, because a running replica sends one whenever it becomes the leader or commits. */
-const models: readonly BoundModel[] = [
-  { name: 'pair', config: 'models/MCMultiPaxos_step.cfg', size: 'default' },
-  { name: 'slots', config: 'models/MCMultiPaxos_step_slots.cfg', size: 'large' },
-  {
-    name: 'walks',
-    config: 'models/MCMultiPaxos_step_walks.cfg',
-    size: 'walks',
-    walks: { count: 1, depth: 120, rare: ['ElectionTimeout', 'Restart', 'QuorumTimeout'] },
-  },
-];
+const models = modelsOf('MCMultiPaxos_step', [
+  { name: 'pair', config: 'models/MCMultiPaxos_step.cfg' },
+  { name: 'slots', size: 'large' },
+  { name: 'walks', walks: { count: 1, depth: 120, rare: ['ElectionTimeout', 'Restart', 'QuorumTimeout'] } },
+]);
 
 /** The events that only MultiPaxosMembers.tla covers. */
 export const MEMBERSHIP_EVENTS = ['TransferLeadership', 'AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters'] as const;
@@ -50,7 +44,7 @@ export const MEMBERSHIP_EVENTS = ['TransferLeadership', 'AddLearner', 'AddServer
 /** An event that MultiPaxos.tla covers. */
 type CoreEvent = Exclude<MultiPaxosStepAction, { readonly type: 'TakeSnapshot' | (typeof MEMBERSHIP_EVENTS)[number] }>;
 type Table = Refinement<ObservedMultiPaxos, CoreEvent, Variable>;
-type Planned = (a: { readonly i: string } & MultiPaxosEvent, from: ObservedMultiPaxos) => readonly SpecStep[];
+type PlannedEvent = Planned<MultiPaxosState, { readonly i: string } & MultiPaxosEvent>;
 
 /** The functions that the binding calls. Method syntax lets a module with fewer events, as in earlier releases, match this type. */
 interface Running extends Operators {
@@ -59,15 +53,12 @@ interface Running extends Operators {
 }
 
 /** Maps an event to the steps of the specification that the code says it takes. */
-export function plannedSteps(config: MultiPaxosModelConfig, own: Readonly<Running>, specStep: ToSpecStep): Planned {
-  const ofReplica = perEvent((s: MultiPaxosState, a: { readonly i: string } & MultiPaxosEvent) =>
-    own.plan(config, a.i, s, a).map((input) => specStep({ ...input, i: a.i })),
-  );
-  return (a, from) => ofReplica(at(from.processes, a.i), a);
+export function plannedSteps(config: MultiPaxosModelConfig, own: Readonly<Running>, specStep: ToSpecStep): PlannedEvent {
+  return plannedByServer((before, a) => own.plan(config, a.i, before, a).map((input) => specStep({ ...input, i: a.i })));
 }
 
 /** The rows of the action table that all three specifications share. */
-export function coreEvents(planned: Planned, specStep: ToSpecStep): Table['actions'] {
+export function coreEvents(planned: PlannedEvent, specStep: ToSpecStep): Table['actions'] {
   return {
     Receive: planned,
     ElectionTimeout: planned,
@@ -127,10 +118,7 @@ export function multiPaxosStepBinding(
     models,
     code: (constant) => {
       const config = multiPaxosConfig(constant);
-      return observed<MultiPaxosState, MultiPaxosMessage, CoreEvent, MultiPaxosHistory>(
-        rememberingModel(core, config),
-        rememberingObserver(own.multiPaxosStepObserver(config)),
-      );
+      return observedModel(core, config, rememberingObserver(own.multiPaxosStepObserver(config)));
     },
     refinement: (t, constant): Table => {
       const config = multiPaxosConfig(constant);

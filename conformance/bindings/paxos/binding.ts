@@ -1,14 +1,12 @@
 /** Binds spec/paxos/Paxos.tla to src/paxos, variable by variable and action by action. */
 import { compare, type Model } from '../../../src/core/index.ts';
 import {
-  type AcceptorState,
-  type LearnerState,
   majorities,
   type PaxosAction,
   type PaxosMessage,
   type PaxosModelConfig,
+  type PaxosState,
   type PaxosSystem,
-  type ProposerState,
   paxos,
 } from '../../../src/paxos/index.ts';
 import {
@@ -25,14 +23,14 @@ import {
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
+import { sameActions } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
+import { modelsOf } from '../common/models.ts';
 import { processesOf } from '../common/systems.ts';
+import { scalarFields } from '../common/values.ts';
 import { rememberingModel } from '../system/model.ts';
 import { deepModels, runs } from './deep.ts';
-import type { Action, Variable } from './generated.ts';
-
-/** The table is total, so it does not compile if it lacks a variable or an action of the specification. */
-type Table = Refinement<PaxosSystem, PaxosAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
+import { ACTIONS, type Variable } from './generated.ts';
 
 /**
  * Builds the configuration of the code from the constants of the specification, as a user would. Majorities come from the code's own
@@ -56,79 +54,38 @@ export function paxosConfig(constant: (name: string) => Plain, majoritiesOf: typ
   };
 }
 
-/** Converts a message to a record of the specification. */
-function message(t: Tla): (m: PaxosMessage) => TlaValue {
+type InRole<R> = Extract<PaxosState, { readonly role: R }>;
+
+function hasRole<R extends PaxosState['role']>(p: PaxosState | undefined, role: R): p is InRole<R> {
+  return p?.role === role;
+}
+
+function inRole<R extends PaxosState['role']>(all: PaxosSystem['processes'], name: string, role: R): InRole<R> {
+  const p = all[name];
+  if (!hasRole(p, role)) throw new Error(`${name} does not have the role ${role}`);
+  return p;
+}
+
+function refinement(t: Tla, config: PaxosModelConfig): Refinement<PaxosSystem, PaxosAction, Variable> {
   const value = (v: string | undefined): TlaValue => t.model(v ?? 'None');
-  return t.cached((m) => {
-    const type = t.str(m.type);
-    const bal = t.int(m.bal);
-    switch (m.type) {
-      case '1a':
-        return t.record({ type, bal });
-      case '1b':
-        return t.record({ type, acc: t.model(m.acc), bal, maxVBal: t.int(m.maxVBal), maxVal: value(m.maxVal) });
-      case '2a':
-        return t.record({ type, bal, val: t.model(m.val) });
-      case '2b':
-        return t.record({ type, acc: t.model(m.acc), bal, val: t.model(m.val) });
-    }
-  });
-}
-
-type Processes = PaxosSystem['processes'];
-
-function wrongRole(name: string, role: string): never {
-  throw new Error(`${name} does not have the role ${role}`);
-}
-
-function proposer(all: Processes, name: string): ProposerState {
-  const p = all[name];
-  return p?.role === 'proposer' ? p : wrongRole(name, 'proposer');
-}
-
-function acceptor(all: Processes, name: string): AcceptorState {
-  const p = all[name];
-  return p?.role === 'acceptor' ? p : wrongRole(name, 'acceptor');
-}
-
-function learner(all: Processes, name: string): LearnerState {
-  const p = all[name];
-  return p?.role === 'learner' ? p : wrongRole(name, 'learner');
-}
-
-function refinement(t: Tla, config: PaxosModelConfig): Table {
-  const msg = message(t);
-  const set = t.cached((ms: readonly PaxosMessage[]) => t.set(ms.map(msg)));
-  const value = (v: string | undefined): TlaValue => t.model(v ?? 'None');
+  const message = t.cached((m: PaxosMessage) => t.record({ ...scalarFields(t, m), ...(m.type === '1b' && { maxVal: value(m.maxVal) }) }));
+  const set = t.cached((ms: readonly PaxosMessage[]) => t.set(ms.map(message)));
   /** A variable that maps each process of one role to a field of its state. */
-  const field = <P>(
-    who: readonly string[],
-    process: (all: Processes, name: string) => P,
-    f: (p: P) => TlaValue,
-  ): Abstraction<PaxosSystem> => ofPart(processesOf, (all) => t.fn(who, (name) => f(process(all, name))));
+  const field = <R extends PaxosState['role']>(who: readonly string[], role: R, f: (p: InRole<R>) => TlaValue): Abstraction<PaxosSystem> =>
+    ofPart(processesOf, (all) => t.fn(who, (name) => f(inRole(all, name, role))));
   const { proposers, acceptors, learners } = config;
   return {
     variables: {
-      bal: field(proposers, proposer, (p) => t.int(p.bal)),
-      phase: field(proposers, proposer, (p) => t.str(p.phase)),
-      promises: field(proposers, proposer, (p) => set(p.promises)),
-      maxBal: field(acceptors, acceptor, (a) => t.int(a.maxBal)),
-      maxVBal: field(acceptors, acceptor, (a) => t.int(a.maxVBal)),
-      maxVal: field(acceptors, acceptor, (a) => value(a.maxVal)),
-      learned: field(learners, learner, (l) => value(l.learned)),
+      bal: field(proposers, 'proposer', (p) => t.int(p.bal)),
+      phase: field(proposers, 'proposer', (p) => t.str(p.phase)),
+      promises: field(proposers, 'proposer', (p) => set(p.promises)),
+      maxBal: field(acceptors, 'acceptor', (a) => t.int(a.maxBal)),
+      maxVBal: field(acceptors, 'acceptor', (a) => t.int(a.maxVBal)),
+      maxVal: field(acceptors, 'acceptor', (a) => value(a.maxVal)),
+      learned: field(learners, 'learner', (l) => value(l.learned)),
       msgs: ofPart((s) => s.network, set),
     },
-    actions: {
-      Phase1a: (a) => [{ name: 'Phase1a', parameters: [t.model(a.p), t.int(a.b)] }],
-      Phase1b: (a) => [{ name: 'Phase1b', parameters: [t.model(a.a), t.int(a.b)] }],
-      ReceivePromise: (a) => [{ name: 'ReceivePromise', parameters: [t.model(a.p), t.model(a.a), t.int(a.b)] }],
-      Phase2a: (a) => [{ name: 'Phase2a', parameters: [t.model(a.p), t.model(a.v)] }],
-      Phase2b: (a) => [{ name: 'Phase2b', parameters: [t.model(a.a), t.int(a.b), t.model(a.v)] }],
-      Learn: (a) => [{ name: 'Learn', parameters: [t.model(a.l), t.int(a.b), t.model(a.v)] }],
-      RestartProposer: (a) => [{ name: 'RestartProposer', parameters: [t.model(a.p)] }],
-      RestartAcceptor: (a) => [{ name: 'RestartAcceptor', parameters: [t.model(a.a)] }],
-      RestartLearner: (a) => [{ name: 'RestartLearner', parameters: [t.model(a.l)] }],
-    },
+    actions: sameActions(t, ACTIONS),
   };
 }
 
@@ -140,16 +97,16 @@ export function paxosBinding(
   const binding: Binding<PaxosSystem, PaxosAction, Variable> = {
     protocol: 'paxos',
     spec: 'spec/paxos/MCPaxos.tla',
-    models: [
-      { name: 'small', config: 'models/MCPaxos_small.cfg', size: 'default' },
-      { name: 'votes', config: 'models/MCPaxos_votes.cfg', size: 'default' },
-      { name: 'flexible', config: 'models/MCPaxos_flexible.cfg', size: 'default' },
-      { name: 'walks', config: 'models/MCPaxos_walks.cfg', size: 'walks', walks: { count: 8, depth: 150 } },
-      { name: 'walks_even', config: 'models/MCPaxos_walks_even.cfg', size: 'walks', walks: { count: 8, depth: 150 } },
-      { name: 'walks_flexible', config: 'models/MCPaxos_walks_flexible.cfg', size: 'walks', walks: { count: 4, depth: 150 } },
+    models: modelsOf('MCPaxos', [
+      { name: 'small' },
+      { name: 'votes' },
+      { name: 'flexible' },
+      { name: 'walks', walks: { count: 8, depth: 150 } },
+      { name: 'walks_even', walks: { count: 8, depth: 150 } },
+      { name: 'walks_flexible', walks: { count: 4, depth: 150 } },
       { name: 'default', config: 'MCPaxos.cfg', size: 'large' },
-      { name: 'large', config: 'models/MCPaxos_large.cfg', size: 'large' },
-    ],
+      { name: 'large', size: 'large' },
+    ]),
     code: (constant): Model<PaxosSystem, PaxosAction> => rememberingModel(assembly, paxosConfig(constant, majoritiesOf)),
     refinement: (t, constant) => refinement(t, paxosConfig(constant)),
     source: (name) => ({ file: 'src/paxos/actions.ts', name }),

@@ -30,7 +30,7 @@ export const runs: Readonly<Record<string, Run>> = {
 };
 
 export const deepModels: readonly DeepModel[] = [
-  { name: 'three', config: 'models/MCPaxosDeep_three.cfg' },
-  { name: 'five', config: 'models/MCPaxosDeep_five.cfg' },
+  { name: 'three' },
+  { name: 'five' },
   { name: 'five_flexible', config: 'models/MCPaxosDeep_flexible.cfg' },
 ];

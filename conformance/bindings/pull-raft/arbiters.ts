@@ -1,32 +1,23 @@
 /** Binds src/pull-raft/arbiters.ts to spec/pull-raft/PullLogArbiters.tla. */
 import { at, none } from '../../../src/core/index.ts';
 import { arbiters, type reconfig } from '../../../src/pull-raft/index.ts';
-import { asNames, type Binding, ofPart, type Plain, type SpecStep } from '../../runner/index.ts';
-import { renamed } from '../common/systems.ts';
+import { asNames, type Binding, ofPart, type Plain } from '../../runner/index.ts';
+import { grouped, type Named, specStepOf, specStepWith } from '../common/actions.ts';
+import { modelsOf } from '../common/models.ts';
 import { membersOf, pullRaftReconfigBinding, type ReconfigVariable, reconfigConfig } from './reconfig.ts';
 
 /** The specification's names for the code's actions. It groups all other actions as `AsBefore`. */
 const NAMES = {
   BecomePrimary: 'Elect',
-  Pull: 'PullData',
   StepDown: 'StepDown',
+  Pull: 'PullData',
   Commit: 'CommitData',
   TakeConfig: 'TakeCandidates',
   ChangeMembers: 'ChangeMembers',
 } as const;
 
 type Name = (typeof NAMES)[keyof typeof NAMES] | 'AsBefore';
-
-/** An action of the code, under its name in the specification. */
-interface Named {
-  readonly type: Name;
-  readonly action: arbiters.Action;
-}
-
-function named(action: arbiters.Action): Named {
-  const names: Partial<Readonly<Record<arbiters.Action['type'], Name>>> = NAMES;
-  return { type: names[action.type] ?? 'AsBefore', action };
-}
+const names = grouped<Name>(NAMES, 'AsBefore');
 
 function arbitersConfig(constant: (name: string) => Plain): arbiters.ArbitersConfig {
   return { ...reconfigConfig(constant), arbiters: asNames(constant('Arbiter')) };
@@ -35,56 +26,36 @@ function arbitersConfig(constant: (name: string) => Plain): arbiters.ArbitersCon
 /** @param own the module under test, which may be a mutant */
 export function pullRaftArbitersBinding(
   own: typeof arbiters = arbiters,
-): Binding<reconfig.ReplicaSet, Named, ReconfigVariable | 'candidates'> {
+): Binding<reconfig.ReplicaSet, Named<arbiters.Action, Name>, ReconfigVariable | 'candidates'> {
   return {
     protocol: 'pull-raft',
     part: 'arbiters',
     spec: 'spec/pull-raft/MCPullLogArbiters.tla',
-    models: [
-      { name: 'joins', config: 'MCPullLogArbiters.cfg', size: 'default' },
-      { name: 'leaves', config: 'models/MCPullLogArbiters_leaves.cfg', size: 'default' },
-      { name: 'again', config: 'models/MCPullLogArbiters_again.cfg', size: 'default' },
-      { name: 'many', config: 'models/MCPullLogArbiters_many.cfg', size: 'large' },
-      { name: 'logs', config: 'models/MCPullLogArbiters_logs.cfg', size: 'small' },
-      {
-        name: 'walks',
-        config: 'models/MCPullLogArbiters_walks.cfg',
-        size: 'walks',
-        walks: { count: 8, depth: 100, rare: ['Elect', 'StepDown'] },
-      },
-      {
-        name: 'five_walks',
-        config: 'models/MCPullLogArbiters_five_walks.cfg',
-        size: 'walks',
-        walks: { count: 4, depth: 40, rare: ['Elect', 'StepDown'] },
-      },
-    ],
-    code: (constant) => renamed(own.replicaSet(arbitersConfig(constant)), named),
+    models: modelsOf('MCPullLogArbiters', [
+      { name: 'joins', config: 'MCPullLogArbiters.cfg' },
+      { name: 'leaves' },
+      { name: 'again' },
+      { name: 'many', size: 'large' },
+      { name: 'logs', size: 'small' },
+      { name: 'walks', walks: { count: 8, depth: 100, rare: ['Elect', 'StepDown'] } },
+      { name: 'five_walks', walks: { count: 4, depth: 40, rare: ['Elect', 'StepDown'] } },
+    ]),
+    code: (constant) => names.model(own.replicaSet(arbitersConfig(constant))),
     refinement: (t, constant) => {
       const { servers } = arbitersConfig(constant);
-      const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
-      const step = ({ type: name, action }: Named): readonly SpecStep[] => {
-        if (name === 'AsBefore') return [{ name, parameters: [] }];
-        const i = t.model(action.i);
-        if (action.type === 'BecomePrimary') return [{ name, parameters: [i, names(action.Q)] }];
-        if (action.type === 'Commit') return [{ name, parameters: [i, t.int(action.n)] }];
-        if (action.type === 'ChangeMembers') return [{ name, parameters: [i, names(action.members), names(action.standing)] }];
-        return [{ name, parameters: 'j' in action ? [i, t.model(action.j)] : [i] }];
-      };
+      const nameSet = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
+      const specStep = names.stepOf((a: arbiters.Action) => {
+        if (a.type === 'BecomePrimary') return specStepWith(t, a.type, a.i, a.Q);
+        if (a.type === 'Commit') return specStepWith(t, a.type, a.i, a.n);
+        if (a.type === 'ChangeMembers') return specStepWith(t, a.type, a.i, a.members, a.standing);
+        return specStepOf(t)(a);
+      });
       return {
         variables: {
           ...pullRaftReconfigBinding().refinement(t, constant).variables,
-          candidates: ofPart(membersOf, (all) => t.fn(servers, (i) => names(at(all, i).config.candidates ?? none()))),
+          candidates: ofPart(membersOf, (all) => t.fn(servers, (i) => nameSet(at(all, i).config.candidates ?? none()))),
         },
-        actions: {
-          Elect: step,
-          StepDown: step,
-          PullData: step,
-          CommitData: step,
-          TakeCandidates: step,
-          ChangeMembers: step,
-          AsBefore: step,
-        },
+        actions: names.table(specStep),
       };
     },
     source: (name) => {

@@ -1,5 +1,4 @@
 /** Binds src/pull-raft to spec/pull-raft/PullRaft.tla. The bindings of the features reuse this mapping of states and messages. */
-import { match } from 'ts-pattern';
 import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
 import type {
   CommittedEntry,
@@ -21,7 +20,6 @@ import type {
   Reading,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import { observed } from '../../../src/system/index.ts';
 import {
   type Abstraction,
   asMap,
@@ -29,20 +27,18 @@ import {
   asNumber,
   asSets,
   type Binding,
-  type BoundModel,
   ofPart,
   type Plain,
-  type Refinement,
-  type SpecStep,
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
+import { sameActions } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { asked, type Helper, historyOf, networkOf, perProcess, processesOf } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
-import type { Action, Variable } from './generated.ts';
-import { coreStepOf } from './names.ts';
-import { readsModels } from './reads.ts';
+import { modelsOf } from '../common/models.ts';
+import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/systems.ts';
+import { recordSet, scalarFields } from '../common/values.ts';
+import { observedModel } from '../system/model.ts';
+import { ACTIONS, type Variable } from './generated.ts';
 import { coreRuns } from './runs.ts';
 
 /** The module under test, which is src/pull-raft or a mutant of it. */
@@ -53,7 +49,7 @@ type PullRaftHelper = Helper<PullRaftState, PullRaftMessage>;
 /** The operators that both sides define. A report evaluates them to find the cause of a difference. */
 export function pullRaftHelpers(t: Tla, c: PullRaftModelConfig, own: Code): Readonly<Record<string, PullRaftHelper>> {
   const v = values(t, c);
-  const { ofProcess, ofMessage, ofSets } = asked<PullRaftState, PullRaftMessage>(t, message(t, v));
+  const { ofProcess, ofMessage, ofSets } = asked<PullRaftState, PullRaftMessage>(t, v.message);
   /** Applies `is` to the member's commit point and each position that it knows, in both orders. */
   const ofPositions =
     (is: (p: Position, q: Position) => TlaValue): PullRaftHelper =>
@@ -78,9 +74,6 @@ export function pullRaftHelpers(t: Tla, c: PullRaftModelConfig, own: Code): Read
     Useless: ofMessage('PullEntriesResponse', (p, m, i) => t.bool(own.Useless(c, i, p, m))),
   };
 }
-
-/** A table that lacks a variable or an action of the specification does not compile. */
-type Table = Refinement<ObservedPullRaft, CoreAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
 
 /** Reads the model's constants into the code's configuration. */
 export function pullRaftConfig(constant: (name: string) => Plain): PullRaftModelConfig {
@@ -114,12 +107,9 @@ interface Values {
   readonly names: (x: readonly string[]) => TlaValue;
   readonly entry: (x: Entry) => TlaValue;
   readonly log: (x: List<Entry>) => TlaValue;
-  /** The entries that a snapshot covers. */
-  readonly snapshot: (x: PullRaftSnapshot) => TlaValue;
   readonly position: (x: Position) => TlaValue;
   readonly positions: (x: PositionMap) => TlaValue;
-  readonly reading: (x: Reading) => TlaValue;
-  readonly configId: (x: ConfigId) => TlaValue;
+  readonly message: (m: PullRaftMessage) => TlaValue;
   readonly config: (x: MemberConfig) => TlaValue;
 }
 
@@ -134,93 +124,27 @@ export function values(t: Tla, { servers }: PullRaftModelConfig): Values {
   const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
   const entry = t.cached((x: Entry) => t.record({ term: t.int(x.term), value: name(x.value) }));
   const position = t.cached((x: Position) => t.record({ term: t.int(x.term), index: t.int(x.index) }));
-  return {
-    name,
-    names,
-    entry,
-    log: t.cached((x: List<Entry>) => t.seq(items(x).map(entry))),
-    snapshot: t.cached((x: PullRaftSnapshot) => t.seq(entriesIn(x).map(entry))),
-    position,
-    positions: t.cached((x: PositionMap) => t.fn(servers, (j) => position(at(x, j)))),
-    reading: t.cached((x: Reading) =>
-      t.record({ queue: names(x.queue), batch: names(x.batch), round: t.int(x.round), acks: names(x.acks) }),
-    ),
-    configId: t.cached((x: ConfigId) => t.record({ version: t.int(x.version), term: t.int(x.term) })),
-    config: t.cached((x: MemberConfig) =>
-      t.record({ voters: names(x.voters), learners: names(x.learners), version: t.int(x.version), term: t.int(x.term) }),
-    ),
-  };
-}
-
-/** Converts a message to the specification's record. */
-function message(t: Tla, v: Values): (m: PullRaftMessage) => TlaValue {
-  const fields = (message: PullRaftMessage): Readonly<Record<string, TlaValue>> =>
-    match(message)
-      .returnType<Readonly<Record<string, TlaValue>>>()
-      .with({ type: 'RequestVoteRequest' }, (m) => ({
-        dryRun: t.bool(m.dryRun),
-        position: v.position(m.position),
-        ...(m.config && { config: v.configId(m.config) }),
-      }))
-      .with({ type: 'RequestVoteResponse' }, (m) => ({ dryRun: t.bool(m.dryRun), voteGranted: t.bool(m.voteGranted) }))
-      .with({ type: 'PullEntriesRequest' }, (m) => ({ index: t.int(m.index), exclusive: t.bool(m.exclusive) }))
-      .with({ type: 'PullEntriesResponse' }, (m) => {
-        const entries = m.snapshot === undefined ? v.log(m.entries) : v.snapshot(m.snapshot);
-        const answer = { index: t.int(m.index), exclusive: t.bool(m.exclusive), entries };
-        const points = { position: v.position(m.position), commitPoint: v.position(m.commitPoint) };
-        const source = { rollbackId: t.int(m.rollbackId), syncSource: v.name(m.syncSource), primary: t.bool(m.primary) };
-        return { type: t.str(m.snapshot === undefined ? m.type : 'SnapshotResponse'), ...answer, ...points, ...source };
-      })
-      .with({ type: 'UpdatePositionRequest' }, (m) => ({ positions: v.positions(m.positions) }))
-      .with({ type: 'HeartbeatRequest' }, { type: 'HeartbeatResponse' }, (m) => ({
-        position: v.position(m.position),
-        commitPoint: v.position(m.commitPoint),
-        round: t.int(m.round),
-      }))
-      .with({ type: 'StepUpRequest' }, () => ({}))
-      .with({ type: 'ReadResponse' }, (m) => ({ read: t.model(m.read), index: t.int(m.index) }))
-      .with({ type: 'ConfigRequest' }, (m) => ({ config: v.config(m.config) }))
-      .with({ type: 'ConfigResponse' }, (m) => ({ config: v.configId(m.config) }))
-      .exhaustive();
-  return t.cached((m: PullRaftMessage) =>
-    t.record({ type: t.str(m.type), to: v.name(m.to), from: t.model(m.from), term: t.int(m.term), ...fields(m) }),
-  );
-}
-
-/** The table of actions, in the order of the specification. */
-function steps(t: Tla): Table['actions'] {
-  const specStep = coreStepOf(t);
-  const step = (a: PullRaftAction): readonly SpecStep[] => [specStep(a)];
-  return {
-    Timeout: step,
-    BecomeCandidate: step,
-    UpdateTerm: step,
-    HandleRequestVoteRequest: step,
-    HandleRequestVoteResponse: step,
-    BecomePrimary: step,
-    WriteFirstEntry: step,
-    ClientRequest: step,
-    ChooseSyncSource: step,
-    PullEntries: step,
-    GetMore: step,
-    HandlePullEntriesRequest: step,
-    HandlePullEntriesResponse: step,
-    Rollback: step,
-    LeaveSyncSource: step,
-    UpdatePosition: step,
-    HandleUpdatePositionRequest: step,
-    AdvanceCommitPoint: step,
-    Heartbeat: step,
-    HandleHeartbeatRequest: step,
-    HandleHeartbeatResponse: step,
-    ClientRead: step,
-    StartReadRound: step,
-    AnswerReads: step,
-    StepDown: step,
-    HandleStepUpRequest: step,
-    Restart: step,
-    LoseQuorum: step,
-  };
+  const positions = t.cached((x: PositionMap) => t.fn(servers, (j) => position(at(x, j))));
+  const log = t.cached((x: List<Entry>) => t.seq(items(x).map(entry)));
+  const snapshot = t.cached((x: PullRaftSnapshot) => t.seq(entriesIn(x).map(entry)));
+  const configId = (x: ConfigId) => ({ version: t.int(x.version), term: t.int(x.term) });
+  const config = t.cached((x: MemberConfig) => t.record({ voters: names(x.voters), learners: names(x.learners), ...configId(x) }));
+  const message = t.cached((m: PullRaftMessage) => {
+    const fields = scalarFields(t, m);
+    fields.to = name(m.to);
+    if ('position' in m) fields.position = position(m.position);
+    if ('positions' in m) fields.positions = positions(m.positions);
+    if ('commitPoint' in m) fields.commitPoint = position(m.commitPoint);
+    if (m.type === 'ConfigRequest') fields.config = config(m.config);
+    else if ('config' in m && m.config !== undefined) fields.config = t.record(configId(m.config));
+    if (m.type === 'PullEntriesResponse') {
+      fields.syncSource = name(m.syncSource);
+      fields.entries = m.snapshot === undefined ? log(m.entries) : snapshot(m.snapshot);
+      if (m.snapshot !== undefined) fields.type = t.str('SnapshotResponse');
+    }
+    return t.record(fields);
+  });
+  return { name, names, entry, log, position, positions, message, config };
 }
 
 /** The variables `V` of a specification, as functions of a state of the code. */
@@ -228,19 +152,19 @@ export type Variables<V extends string> = Readonly<Record<V, Abstraction<Observe
 
 /** A variable that has one value for each member. */
 export function perMember(t: Tla, { servers }: PullRaftModelConfig, value: (p: PullRaftState) => TlaValue): Abstraction<ObservedPullRaft> {
-  return ofPart(processesOf, perProcess(t, servers, value));
+  return perProcess(t, servers, value);
 }
 
 /** The variables of PullRaft.tla. */
 export function pullRaftVariables(t: Tla, config: PullRaftModelConfig): Variables<Variable> {
   const v = values(t, config);
-  const msg = message(t, v);
+  const reading = t.cached((x: Reading) =>
+    t.record({ queue: v.names(x.queue), batch: v.names(x.batch), round: t.int(x.round), acks: v.names(x.acks) }),
+  );
   const log = t.cached((p: PullRaftState) =>
     p.snapshot === undefined ? v.log(p.log) : t.seq([...entriesIn(p.snapshot), ...items(p.log)].map(v.entry)),
   );
-  const elections = t.cached((x: readonly Election[]) =>
-    t.set(x.map((e) => t.record({ term: t.int(e.term), primary: t.model(e.primary) }))),
-  );
+  const elections = t.cached((x: readonly Election[]) => recordSet(t, x));
   const written = t.cached((x: readonly (readonly Entry[])[]) => t.seq(x.map(v.log)));
   const committed = t.cached((x: readonly CommittedEntry[]) =>
     t.seq(x.map((e) => t.record({ entry: v.entry(e.entry), term: t.int(e.term) }))),
@@ -257,8 +181,8 @@ export function pullRaftVariables(t: Tla, config: PullRaftModelConfig): Variable
     cursor: perMember(t, config, (p) => t.int(p.cursor)),
     commitPoint: perMember(t, config, (p) => v.position(p.commitPoint)),
     lastPosition: perMember(t, config, (p) => v.positions(p.lastPosition)),
-    reading: perMember(t, config, (p) => v.reading(p.reading)),
-    msgs: ofPart(networkOf, (network) => t.set(network.map(msg))),
+    reading: perMember(t, config, (p) => reading(p.reading)),
+    msgs: ofPart(networkOf, (network) => t.set(network.map(v.message))),
     elections: ofPart(historyOf, (h) => elections(h.elections)),
     written: ofPart(historyOf, (h) => written(h.written)),
     committed: ofPart(historyOf, (h) => committed(h.committed)),
@@ -267,36 +191,43 @@ export function pullRaftVariables(t: Tla, config: PullRaftModelConfig): Variable
 }
 
 /** The models in spec/pull-raft. */
-const models: readonly BoundModel[] = [
-  { name: 'small', config: 'models/MCPullRaft_small.cfg', size: 'small' },
-  { name: 'pair', config: 'models/MCPullRaft_pair.cfg', size: 'default' },
-  { name: 'election', config: 'models/MCPullRaft_election.cfg', size: 'large' },
-  { name: 'chain', config: 'models/MCPullRaft_chain.cfg', size: 'default' },
-  { name: 'batches', config: 'models/MCPullRaft_batches.cfg', size: 'default' },
-  { name: 'catchup', config: 'models/MCPullRaft_catchup.cfg', size: 'large' },
-  { name: 'rollback', config: 'models/MCPullRaft_rollback.cfg', size: 'large' },
-  { name: 'terms', config: 'models/MCPullRaft_terms.cfg', size: 'default' },
-  { name: 'behind', config: 'models/MCPullRaft_behind.cfg', size: 'default' },
-  { name: 'cursor', config: 'models/MCPullRaft_cursor.cfg', size: 'default' },
-  { name: 'cycle', config: 'models/MCPullRaft_cycle.cfg', size: 'default' },
-  { name: 'unchained', config: 'models/MCPullRaft_unchained.cfg', size: 'default' },
-  { name: 'nonvoter', config: 'models/MCPullRaft_nonvoter.cfg', size: 'default' },
-  { name: 'handover', config: 'models/MCPullRaft_handover.cfg', size: 'large' },
-  { name: 'report', config: 'models/MCPullRaft_report.cfg', size: 'large' },
-  { name: 'fourth', config: 'models/MCPullRaft_fourth.cfg', size: 'default' },
-  { name: 'rollback_crash', config: 'models/MCPullRaft_rollback_crash.cfg', size: 'default' },
-  { name: 'rollback_dryrun', config: 'models/MCPullRaft_rollback_dryrun.cfg', size: 'default' },
-  { name: 'terms_cursor', config: 'models/MCPullRaft_terms_cursor.cfg', size: 'default' },
-  { name: 'together', config: 'models/MCPullRaft_together.cfg', size: 'default' },
-  { name: 'refused', config: 'models/MCPullRaft_refused.cfg', size: 'default' },
-  { name: 'forked', config: 'models/MCPullRaft_forked.cfg', size: 'default' },
-  { name: 'late', config: 'models/MCPullRaft_late.cfg', size: 'default' },
-  { name: 'commands', config: 'models/MCPullRaft_commands.cfg', size: 'default' },
-  ...readsModels,
-  { name: 'deep', config: 'models/MCPullRaft_deep.cfg', size: 'large' },
-  { name: 'walks', config: 'models/MCPullRaft_walks.cfg', size: 'walks' },
-  { name: 'walks_strict', config: 'models/MCPullRaft_walks_strict.cfg', size: 'walks', walks: { count: 3, depth: 200 } },
-];
+const models = modelsOf('MCPullRaft', [
+  { name: 'small', size: 'small' },
+  { name: 'pair' },
+  { name: 'election', size: 'large' },
+  { name: 'chain' },
+  { name: 'batches' },
+  { name: 'catchup', size: 'large' },
+  { name: 'rollback', size: 'large' },
+  { name: 'terms' },
+  { name: 'behind' },
+  { name: 'cursor' },
+  { name: 'cycle' },
+  { name: 'unchained' },
+  { name: 'nonvoter' },
+  { name: 'handover', size: 'large' },
+  { name: 'report', size: 'large' },
+  { name: 'fourth' },
+  { name: 'rollback_crash' },
+  { name: 'rollback_dryrun' },
+  { name: 'terms_cursor' },
+  { name: 'together' },
+  { name: 'refused' },
+  { name: 'forked' },
+  { name: 'late' },
+  { name: 'commands' },
+  { name: 'reads_nonvoter' },
+  { name: 'reads', size: 'large' },
+  { name: 'rounds', size: 'large' },
+  { name: 'reads_pair' },
+  { name: 'reads_again' },
+  { name: 'heartbeats' },
+  { name: 'reads_large', size: 'large' },
+  { name: 'deposed', size: 'large' },
+  { name: 'deep', size: 'large' },
+  { name: 'walks', size: 'walks' },
+  { name: 'walks_strict', walks: { count: 3, depth: 200 } },
+]);
 
 const FILES: Partial<Readonly<Record<string, string>>> = {
   BecomeCandidate: 'leadership',
@@ -326,10 +257,7 @@ export function systemOf<A extends PullRaftAction>(
   assembly: Assembly<PullRaftModelConfig, PullRaftState, PullRaftInput, PullRaftMessage, PullRaftDurable, A>,
   config: PullRaftModelConfig,
 ): Model<ObservedPullRaft, A> {
-  return observed<PullRaftState, PullRaftMessage, A, code.PullRaftHistory>(
-    rememberingModel(assembly, config),
-    code.pullRaftObserver(config),
-  );
+  return observedModel(assembly, config, code.pullRaftObserver(config));
 }
 
 /** The binding of PullRaft.tla, action by action. */
@@ -339,17 +267,17 @@ export function pullRaftBinding(own: Code = code): Binding<ObservedPullRaft, Cor
     spec: 'spec/pull-raft/MCPullRaft.tla',
     models,
     code: (constant) => systemOf(own.pullRaft, pullRaftConfig(constant)),
-    refinement: (t, constant): Table => {
+    refinement: (t, constant) => {
       const config = pullRaftConfig(constant);
-      return { variables: pullRaftVariables(t, config), actions: steps(t), helpers: pullRaftHelpers(t, config, own) };
+      return { variables: pullRaftVariables(t, config), actions: sameActions(t, ACTIONS), helpers: pullRaftHelpers(t, config, own) };
     },
     source,
   };
   return withDeepModels(binding, coreRuns, [
-    { name: 'long', config: 'models/MCPullRaftDeep_long.cfg' },
-    { name: 'split', config: 'models/MCPullRaftDeep_split.cfg' },
-    { name: 'twice', config: 'models/MCPullRaftDeep_twice.cfg' },
-    { name: 'stale', config: 'models/MCPullRaftDeep_stale.cfg' },
-    { name: 'figure8', config: 'models/MCPullRaftDeep_figure8.cfg' },
+    { name: 'long' },
+    { name: 'split' },
+    { name: 'twice' },
+    { name: 'stale' },
+    { name: 'figure8' },
   ]);
 }

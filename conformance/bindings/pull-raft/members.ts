@@ -3,20 +3,31 @@ import { none } from '../../../src/core/index.ts';
 import type { Members, ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, PullRaftStepAction } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import { asMaps, asNames, asNumber, type Binding, type Plain, type Tla } from '../../runner/index.ts';
+import { actionTable, type Named, prefixed, type StepOf, specStepOf } from '../common/actions.ts';
+import { MEMBER_CHANGES } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { renamed, strangersOf } from '../common/systems.ts';
+import { modelsOf } from '../common/models.ts';
+import { strangersOf } from '../common/systems.ts';
 import { type Code, perMember, source, systemOf, type Variables, values } from './binding.ts';
-import { membersNames, type Named } from './names.ts';
 import { owedSteps, type Running, runningProperties } from './running.ts';
 import { MEMBERS_RULES } from './running-members.ts';
 import { membersRuns } from './runs.ts';
 import { membersStepRuns } from './runs-step.ts';
-import { pullRaftSyncConfig, type SyncVariable, syncVariables } from './snapshots.ts';
+import { pullRaftSyncConfig, SYNC_ACTIONS, type SyncVariable, syncVariables } from './snapshots.ts';
 import { coreEvents, plannedSteps, runningSystemOf } from './step.ts';
 
 const SPEC = 'spec/pull-raft/MCPullRaftReconfig.tla';
 
 type MembersVariable = SyncVariable | 'config' | 'heldBy';
+
+const ADDED = ['BringConfig', 'Reconfigure', 'SendConfig', 'HandleConfigRequest', 'HandleConfigResponse'];
+const names = prefixed('Config', [...SYNC_ACTIONS, ...ADDED], ADDED);
+
+function membersStepOf(t: Tla): StepOf<code.PullRaftAction> {
+  const specStep = specStepOf(t);
+  const members = (x: Members) => t.record({ voters: t.set(x.voters.map(t.model)), learners: t.set(x.learners.map(t.model)) });
+  return names.stepOf((a) => (a.type === 'Reconfigure' ? { name: a.type, parameters: [t.model(a.i), members(a.wanted)] } : specStep(a)));
+}
 
 /** Reads the model's constants into the code's configuration. */
 export function pullRaftMembersConfig(constant: (name: string) => Plain): PullRaftModelConfig {
@@ -42,31 +53,31 @@ function variables(t: Tla, c: PullRaftModelConfig): Variables<MembersVariable> {
 }
 
 /** The binding of PullRaftReconfig.tla, action by action. */
-export function pullRaftMembersBinding(own: Code = code): Binding<ObservedPullRaft, Named, MembersVariable> {
-  const binding: Binding<ObservedPullRaft, Named, MembersVariable> = {
+export function pullRaftMembersBinding(own: Code = code): Binding<ObservedPullRaft, Named<code.PullRaftAction>, MembersVariable> {
+  const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, MembersVariable> = {
     protocol: 'pull-raft',
     part: 'members',
     spec: SPEC,
-    models: [
-      { name: 'small', config: 'models/MCPullRaftReconfig_small.cfg', size: 'default' },
-      { name: 'dryrun', config: 'models/MCPullRaftReconfig_dryrun.cfg', size: 'default' },
-      { name: 'handover', config: 'models/MCPullRaftReconfig_handover.cfg', size: 'default' },
-      { name: 'learner', config: 'models/MCPullRaftReconfig_learner.cfg', size: 'default' },
-      { name: 'leaves', config: 'models/MCPullRaftReconfig_leaves.cfg', size: 'default' },
-      { name: 'three', config: 'models/MCPullRaftReconfig_three.cfg', size: 'small' },
-      { name: 'again', config: 'models/MCPullRaftReconfig_again.cfg', size: 'default' },
-      { name: 'rival', config: 'models/MCPullRaftReconfig_rival.cfg', size: 'default' },
-      { name: 'walks', config: 'models/MCPullRaftReconfig_walks.cfg', size: 'walks', walks: { count: 3, depth: 180 } },
-    ],
-    code: (constant) => renamed(systemOf(own.pullRaftMembers, pullRaftMembersConfig(constant)), membersNames.named),
-    refinement: (t, constant) => ({ variables: variables(t, pullRaftMembersConfig(constant)), actions: membersNames.table(t) }),
+    models: modelsOf('MCPullRaftReconfig', [
+      { name: 'small' },
+      { name: 'dryrun' },
+      { name: 'handover' },
+      { name: 'learner' },
+      { name: 'leaves' },
+      { name: 'three', size: 'small' },
+      { name: 'again' },
+      { name: 'rival' },
+      { name: 'walks', walks: { count: 3, depth: 180 } },
+    ]),
+    code: (constant) => names.model(systemOf(own.pullRaftMembers, pullRaftMembersConfig(constant))),
+    refinement: (t, constant) => ({ variables: variables(t, pullRaftMembersConfig(constant)), actions: names.table(membersStepOf(t)) }),
     source,
   };
-  return withDeepModels(binding, membersNames.runs(membersRuns), [
-    { name: 'five', config: 'models/MCPullRaftReconfigDeep_five.cfg' },
-    { name: 'five_short', config: 'models/MCPullRaftReconfigDeep_five_short.cfg' },
-    { name: 'stale', config: 'models/MCPullRaftReconfigDeep_stale.cfg' },
-    { name: 'five_walks', config: 'models/MCPullRaftReconfigDeep_five_walks.cfg', walks: { count: 3, depth: 130 } },
+  return withDeepModels(binding, names.runs(membersRuns), [
+    { name: 'five' },
+    { name: 'five_short' },
+    { name: 'stale' },
+    { name: 'five_walks', walks: { count: 3, depth: 130 } },
   ]);
 }
 
@@ -77,27 +88,20 @@ export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, P
     part: 'members-step',
     relation: 'refines',
     spec: SPEC,
-    models: [
-      { name: 'step', config: 'models/MCPullRaftReconfig_step.cfg', size: 'default' },
-      { name: 'alone', config: 'models/MCPullRaftReconfig_step_alone.cfg', size: 'default' },
-      { name: 'leaves', config: 'models/MCPullRaftReconfig_step_leaves.cfg', size: 'default' },
-      { name: 'walks', config: 'models/MCPullRaftReconfig_step_walks.cfg', size: 'walks', walks: { count: 4, depth: 80 } },
-    ],
+    models: modelsOf('MCPullRaftReconfig_step', [
+      { name: 'step', config: 'models/MCPullRaftReconfig_step.cfg' },
+      { name: 'alone' },
+      { name: 'leaves' },
+      { name: 'walks', walks: { count: 4, depth: 80 } },
+    ]),
     code: (constant) => runningSystemOf(own.pullRaftMembersStep, pullRaftMembersConfig(constant), own),
     refinement: (t, constant) => {
       const config = pullRaftMembersConfig(constant);
-      const specStep = membersNames.stepOf(t);
+      const specStep = membersStepOf(t);
       const planned = plannedSteps(config, own, specStep);
       return {
         variables: variables(t, config),
-        actions: {
-          ...coreEvents(planned),
-          TakeSnapshot: planned,
-          AddLearner: planned,
-          AddServer: planned,
-          RemoveServer: planned,
-          ChangeVoters: planned,
-        },
+        actions: { ...coreEvents(planned), TakeSnapshot: planned, ...actionTable(MEMBER_CHANGES, planned) },
         properties: runningProperties(config, own, MEMBERS_RULES),
         strangers: strangersOf(
           config.servers,

@@ -1,13 +1,11 @@
 /** Bugs in membership changes, as changes to src/pull-raft. */
-import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { bugStories } from '../common/models.ts';
 import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './members.ts';
 
 const MEMBERS = 'src/pull-raft/members.ts';
 
-/** A model in which the specification has the same bug and violates the property. */
-function story(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullRaftReconfig.tla', config: `spec/pull-raft/bugs/PullRaftReconfig_${name}_bug.cfg` };
-}
+const story = bugStories('pull-raft', 'PullRaftReconfig', 'MCPullRaftReconfig');
 
 const mutants: readonly Mutant[] = [
   {

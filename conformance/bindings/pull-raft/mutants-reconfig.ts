@@ -1,16 +1,15 @@
 /** Bugs in the two models without messages, as changes to src/pull-raft/reconfig.ts and arbiters.ts. */
 import type { Tagged } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
-import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
 import type { Binding } from '../../runner/index.ts';
+import { bugStories } from '../common/models.ts';
 import { pullRaftArbitersBinding } from './arbiters.ts';
 import type { Code } from './binding.ts';
 import { pullRaftReconfigBinding } from './reconfig.ts';
 
-/** A model in which the specification has the same bug and violates the property. */
-function story(module: 'Reconfig' | 'Arbiters', name: string): Story {
-  return { spec: `spec/pull-raft/MCPullLog${module}.tla`, config: `spec/pull-raft/bugs/PullLog${module}_${name}_bug.cfg` };
-}
+const reconfigStory = bugStories('pull-raft', 'PullLogReconfig', 'MCPullLogReconfig');
+const arbitersStory = bugStories('pull-raft', 'PullLogArbiters', 'MCPullLogArbiters');
 
 const RECONFIG = 'src/pull-raft/reconfig.ts';
 
@@ -28,7 +27,7 @@ const ofChanges: readonly Mutant[] = [
       { file: RECONFIG, in: 'Reconfigure', find: 'version: config.version + 1, term', replace: 'version: config.version + 1, term: 0' },
     ],
     model: 'three',
-    story: story('Reconfig', 'WithoutTerm'),
+    story: reconfigStory('WithoutTerm'),
   },
   {
     id: 'C2',
@@ -39,7 +38,7 @@ const ofChanges: readonly Mutant[] = [
     in: 'Reconfigure',
     guard: '!LogIsHeld(s, i)',
     model: 'alone',
-    story: story('Reconfig', 'LogNotHeld'),
+    story: reconfigStory('LogNotHeld'),
   },
   {
     id: 'C3',
@@ -50,7 +49,7 @@ const ofChanges: readonly Mutant[] = [
     in: 'Reconfigure',
     guard: '!ConfigIsHeld(s, i)',
     model: 'three',
-    story: story('Reconfig', 'ConfigNotHeld'),
+    story: reconfigStory('ConfigNotHeld'),
   },
   {
     id: 'C4',
@@ -61,7 +60,7 @@ const ofChanges: readonly Mutant[] = [
     in: 'Reconfigure',
     guard: '!TermIsHeld(s, i)',
     model: 'three',
-    story: story('Reconfig', 'TermNotHeld'),
+    story: reconfigStory('TermNotHeld'),
   },
   {
     id: 'C5',
@@ -72,7 +71,7 @@ const ofChanges: readonly Mutant[] = [
     in: 'Reconfigure',
     guard: 'Overlap(config.members, members)',
     model: 'three',
-    story: story('Reconfig', 'Overlap'),
+    story: reconfigStory('Overlap'),
   },
   {
     id: 'C6',
@@ -100,7 +99,7 @@ const ofArbiters: readonly Mutant[] = [
     in: 'ChangeMembers',
     guard: 'config.members.includes(j)',
     model: 'joins',
-    story: story('Arbiters', 'StandsAtOnce'),
+    story: arbitersStory('StandsAtOnce'),
   },
   {
     id: 'A2',
@@ -112,7 +111,7 @@ const ofArbiters: readonly Mutant[] = [
     find: 'ConfigIsHeld(s, i) && TermIsHeld(s, i)',
     replace: 'TermIsHeld(s, i)',
     model: 'leaves',
-    story: story('Arbiters', 'ConfigNotHeld'),
+    story: arbitersStory('ConfigNotHeld'),
   },
   {
     id: 'A3',
@@ -124,7 +123,7 @@ const ofArbiters: readonly Mutant[] = [
     find: 'ConfigIsHeld(s, i) && TermIsHeld(s, i)',
     replace: 'ConfigIsHeld(s, i)',
     model: 'leaves',
-    story: story('Arbiters', 'TermNotHeld'),
+    story: arbitersStory('TermNotHeld'),
   },
   {
     id: 'A4',

@@ -3,6 +3,7 @@ import { mapValues } from '../../../src/core/index.ts';
 import { type CoreAction, invariants, type ObservedPullRaft, progress, stepProperties } from '../../../src/pull-raft/index.ts';
 import { boundByModels, type Catalogue, type Mutant, type Properties, type Story } from '../../mutation/index.ts';
 import type { Plain } from '../../runner/index.ts';
+import { bugStories } from '../common/models.ts';
 import { pullRaftBinding, pullRaftConfig } from './binding.ts';
 import { membersBounds } from './mutants-members.ts';
 import { reconfigBounds } from './mutants-reconfig.ts';
@@ -10,10 +11,7 @@ import { snapshotsBounds } from './mutants-snapshots.ts';
 import { server22136, server27123, server27403, server39831, server54374 } from './reports.ts';
 import { pullRaftStepBinding } from './step.ts';
 
-/** A model in which the specification has the same bug and violates the property. */
-function bugStory(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullRaftBug.tla', config: `spec/pull-raft/bugs/PullRaft_${name}_bug.cfg` };
-}
+const bugStory = bugStories('pull-raft', 'PullRaft');
 
 /** A model of the correct specification. */
 function modelStory(name: string): Story {

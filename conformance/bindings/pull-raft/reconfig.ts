@@ -1,17 +1,10 @@
 /** Binds src/pull-raft/reconfig.ts to spec/pull-raft/PullLogReconfig.tla, which models membership changes without messages. */
 import { at } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
-import {
-  type Abstraction,
-  asNames,
-  asNumber,
-  asSets,
-  type Binding,
-  ofPart,
-  type Plain,
-  type SpecStep,
-  type TlaValue,
-} from '../../runner/index.ts';
+import { type Abstraction, asNames, asNumber, asSets, type Binding, ofPart, type Plain, type TlaValue } from '../../runner/index.ts';
+import { sameActions } from '../common/actions.ts';
+import { modelsOf } from '../common/models.ts';
+import { recordSet } from '../common/values.ts';
 
 export type ReconfigVariable = 'currentTerm' | 'state' | 'log' | 'config' | 'elections' | 'committed';
 
@@ -31,18 +24,13 @@ export function pullRaftReconfigBinding(own: typeof reconfig = reconfig): Bindin
     protocol: 'pull-raft',
     part: 'reconfig',
     spec: 'spec/pull-raft/MCPullLogReconfig.tla',
-    models: [
-      { name: 'alone', config: 'models/MCPullLogReconfig_alone.cfg', size: 'small' },
-      { name: 'three', config: 'MCPullLogReconfig.cfg', size: 'default' },
-      { name: 'logs', config: 'models/MCPullLogReconfig_logs.cfg', size: 'default' },
-      { name: 'forked', config: 'models/MCPullLogReconfig_forked.cfg', size: 'default' },
-      {
-        name: 'walks',
-        config: 'models/MCPullLogReconfig_walks.cfg',
-        size: 'walks',
-        walks: { count: 6, depth: 120, rare: ['BecomePrimary'] },
-      },
-    ],
+    models: modelsOf('MCPullLogReconfig', [
+      { name: 'alone', size: 'small' },
+      { name: 'three', config: 'MCPullLogReconfig.cfg' },
+      { name: 'logs' },
+      { name: 'forked' },
+      { name: 'walks', walks: { count: 6, depth: 120, rare: ['BecomePrimary'] } },
+    ]),
     code: (constant) => own.replicaSet(reconfigConfig(constant)),
     refinement: (t, constant) => {
       const { servers } = reconfigConfig(constant);
@@ -53,28 +41,25 @@ export function pullRaftReconfigBinding(own: typeof reconfig = reconfig): Bindin
       const log = t.cached((x: readonly number[]) => t.seq(x.map(t.int)));
       const field = (value: (x: reconfig.Member) => TlaValue): Abstraction<reconfig.ReplicaSet> =>
         ofPart(membersOf, (all) => t.fn(servers, (i) => value(at(all, i))));
-      const pair = ({ type, i, j }: { readonly type: string; readonly i: string; readonly j: string }): readonly SpecStep[] => [
-        { name: type, parameters: [t.model(i), t.model(j)] },
-      ];
       return {
         variables: {
           currentTerm: field((x) => t.int(x.currentTerm)),
           state: field((x) => t.str(x.state)),
           log: field((x) => log(x.log)),
           config: field((x) => config(x.config)),
-          elections: (s) => t.set(s.elections.map((e) => t.record({ term: t.int(e.term), primary: t.model(e.primary) }))),
-          committed: (s) => t.set(s.committed.map((c) => t.record({ term: t.int(c.term), index: t.int(c.index), entry: t.int(c.entry) }))),
+          elections: (s) => recordSet(t, s.elections),
+          committed: (s) => recordSet(t, s.committed),
         },
-        actions: {
-          BecomePrimary: ({ type, i, Q }) => [{ name: type, parameters: [t.model(i), names(Q)] }],
-          UpdateTerm: pair,
-          Write: ({ type, i }) => [{ name: type, parameters: [t.model(i)] }],
-          Pull: pair,
-          Rollback: pair,
-          Commit: ({ type, i, n }) => [{ name: type, parameters: [t.model(i), t.int(n)] }],
-          TakeConfig: pair,
-          Reconfigure: ({ type, i, members }) => [{ name: type, parameters: [t.model(i), names(members)] }],
-        },
+        actions: sameActions(t, {
+          BecomePrimary: ['i', 'Q'],
+          UpdateTerm: ['i', 'j'],
+          Write: ['i'],
+          Pull: ['i', 'j'],
+          Rollback: ['i', 'j'],
+          Commit: ['i', 'n'],
+          TakeConfig: ['i', 'j'],
+          Reconfigure: ['i', 'members'],
+        }),
       };
     },
     source: (name) => ({ file: 'src/pull-raft/reconfig.ts', name }),

@@ -25,10 +25,10 @@ import {
   type Taken,
 } from '../../../src/pull-raft/index.ts';
 import type { OwedStep } from '../../runner/index.ts';
+import type { StepOf } from '../common/actions.ts';
 import { owedByServer, propertiesByServer } from '../common/by-server.ts';
 import { once, owedIn } from '../common/systems.ts';
 import type { Code } from './binding.ts';
-import type { StepOf } from './names.ts';
 
 /** A system of running members, with its history variables. */
 export type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;
@@ -211,7 +211,7 @@ const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AnswerR
 /** The steps that a member must take for an event: what the event asks for, and then every enabled action in `AT_ONCE`. */
 export function owedSteps(
   config: PullRaftModelConfig,
-  specStep: StepOf,
+  specStep: StepOf<PullRaftAction>,
 ): (a: PullRaftStepAction, to: Running, from: Running) => readonly Owed[] {
   const settled = mapOf(config.servers, (i) => AT_ONCE.map((type) => specStep({ type, i })));
   /** The actions that can handle a message. The receiver must take one of them. */

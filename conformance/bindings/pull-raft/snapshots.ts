@@ -2,11 +2,12 @@
 import type { ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, SnapshotsEvent } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import { asNames, asNumber, type Binding, type Plain, type Tla } from '../../runner/index.ts';
+import { type Named, prefixed, specStepOf } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { renamed, strangersOf } from '../common/systems.ts';
+import { modelsOf } from '../common/models.ts';
+import { strangersOf } from '../common/systems.ts';
 import { type Code, perMember, pullRaftConfig, pullRaftVariables, source, systemOf, type Variables } from './binding.ts';
-import type { Variable } from './generated.ts';
-import { type Named, syncNames } from './names.ts';
+import { ACTIONS, type Variable } from './generated.ts';
 import { owedSteps, type Running, runningProperties } from './running.ts';
 import { syncRuns } from './runs.ts';
 import { syncStepRuns } from './runs-step.ts';
@@ -15,6 +16,11 @@ import { coreEvents, plannedSteps, runningSystemOf } from './step.ts';
 const SPEC = 'spec/pull-raft/MCPullRaftInitialSync.tla';
 
 export type SyncVariable = Variable | 'base';
+
+const ADDED = ['TakeSnapshot', 'InitialSync'];
+/** The code's names for all actions of PullRaftInitialSync.tla. */
+export const SYNC_ACTIONS: readonly string[] = [...Object.keys(ACTIONS), ...ADDED];
+const names = prefixed('Sync', SYNC_ACTIONS, ADDED);
 
 /** Reads the model's constants into the code's configuration. */
 export function pullRaftSyncConfig(constant: (name: string) => Plain): PullRaftModelConfig {
@@ -29,30 +35,33 @@ export function syncVariables(t: Tla, config: PullRaftModelConfig): Variables<Sy
 }
 
 /** The binding of PullRaftInitialSync.tla, action by action. */
-export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft, Named, SyncVariable> {
-  const binding: Binding<ObservedPullRaft, Named, SyncVariable> = {
+export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> {
+  const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> = {
     protocol: 'pull-raft',
     part: 'initial-sync',
     spec: SPEC,
-    models: [
-      { name: 'small', config: 'models/MCPullRaftInitialSync_small.cfg', size: 'small' },
-      { name: 'voters', config: 'models/MCPullRaftInitialSync_voters.cfg', size: 'default' },
-      { name: 'forked', config: 'models/MCPullRaftInitialSync_forked.cfg', size: 'default' },
-      { name: 'cursor', config: 'models/MCPullRaftInitialSync_cursor.cfg', size: 'default' },
-      { name: 'unchained', config: 'models/MCPullRaftInitialSync_unchained.cfg', size: 'default' },
-      { name: 'chain', config: 'models/MCPullRaftInitialSync_chain.cfg', size: 'default' },
-      { name: 'terms', config: 'models/MCPullRaftInitialSync_terms.cfg', size: 'default' },
-      { name: 'together', config: 'models/MCPullRaftInitialSync_together.cfg', size: 'default' },
-    ],
-    code: (constant) => renamed(systemOf(own.pullRaftSnapshots, pullRaftSyncConfig(constant)), syncNames.named),
-    refinement: (t, constant) => ({ variables: syncVariables(t, pullRaftSyncConfig(constant)), actions: syncNames.table(t) }),
+    models: modelsOf('MCPullRaftInitialSync', [
+      { name: 'small', size: 'small' },
+      { name: 'voters' },
+      { name: 'forked' },
+      { name: 'cursor' },
+      { name: 'unchained' },
+      { name: 'chain' },
+      { name: 'terms' },
+      { name: 'together' },
+    ]),
+    code: (constant) => names.model(systemOf(own.pullRaftSnapshots, pullRaftSyncConfig(constant))),
+    refinement: (t, constant) => ({
+      variables: syncVariables(t, pullRaftSyncConfig(constant)),
+      actions: names.table(names.stepOf(specStepOf(t))),
+    }),
     source,
   };
-  return withDeepModels(binding, syncNames.runs(syncRuns), [
-    { name: 'retained', config: 'models/MCPullRaftInitialSyncDeep_retained.cfg' },
-    { name: 'retained_two', config: 'models/MCPullRaftInitialSyncDeep_retained_two.cfg' },
-    { name: 'behind', config: 'models/MCPullRaftInitialSyncDeep_behind.cfg' },
-    { name: 'walks', config: 'models/MCPullRaftInitialSyncDeep_walks.cfg', walks: { count: 3, depth: 120 } },
+  return withDeepModels(binding, names.runs(syncRuns), [
+    { name: 'retained' },
+    { name: 'retained_two' },
+    { name: 'behind' },
+    { name: 'walks', walks: { count: 3, depth: 120 } },
   ]);
 }
 
@@ -63,11 +72,11 @@ export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, Snap
     part: 'initial-sync-step',
     relation: 'refines',
     spec: SPEC,
-    models: [{ name: 'step', config: 'models/MCPullRaftInitialSync_step.cfg', size: 'default' }],
+    models: modelsOf('MCPullRaftInitialSync', [{ name: 'step' }]),
     code: (constant) => runningSystemOf(own.pullRaftSnapshotsStep, pullRaftSyncConfig(constant), own),
     refinement: (t, constant) => {
       const config = pullRaftSyncConfig(constant);
-      const specStep = syncNames.stepOf(t);
+      const specStep = names.stepOf(specStepOf(t));
       const planned = plannedSteps(config, own, specStep);
       return {
         variables: syncVariables(t, config),

@@ -149,16 +149,16 @@ export const runs: Readonly<Record<string, Run>> = {
 };
 
 export const deepModels: readonly DeepModel[] = [
-  { name: 'long', config: 'models/MCRaftDeep_long.cfg' },
-  { name: 'behind', config: 'models/MCRaftDeep_behind.cfg' },
-  { name: 'five', config: 'models/MCRaftDeep_five.cfg' },
+  { name: 'long' },
+  { name: 'behind' },
+  { name: 'five' },
   { name: 'overwritten', config: 'models/MCRaftDeep_figure8.cfg' },
-  { name: 'competing', config: 'models/MCRaftDeep_competing.cfg' },
-  { name: 'second', config: 'models/MCRaftDeep_second.cfg' },
-  { name: 'leaving', config: 'models/MCRaftDeep_leaving.cfg' },
-  { name: 'chunked', config: 'models/MCRaftDeep_chunked.cfg', walks: raftWalks(5, 40, ['TakeSnapshot', 'Apply', 'Timeout', 'Restart']) },
-  { name: 'late_walks', config: 'models/MCRaftDeep_late_walks.cfg', walks: raftWalks(12, 200) },
-  { name: 'five_walks', config: 'models/MCRaftDeep_five_walks.cfg', walks: raftWalks(8, 200) },
+  { name: 'competing' },
+  { name: 'second' },
+  { name: 'leaving' },
+  { name: 'chunked', walks: raftWalks(5, 40, ['TakeSnapshot', 'Apply', 'Timeout', 'Restart']) },
+  { name: 'late_walks', walks: raftWalks(12, 200) },
+  { name: 'five_walks', walks: raftWalks(8, 200) },
 ];
 
 /** Running servers i and j exchange messages until nothing changes any more. */

@@ -1,6 +1,7 @@
 /** The models of RaftExtended.tla, and the runs that its deep models start after. */
 import type { BoundModel } from '../../runner/index.ts';
 import type { DeepModel, Run } from '../common/deep.ts';
+import { modelsOf } from '../common/models.ts';
 import { commit, compact, elect, preVoteAndElect, replicate, request } from './deep.ts';
 import { raftWalks } from './walks.ts';
 
@@ -56,39 +57,39 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
 const RARE = ['XTimeout', 'XRestart', 'XLoseQuorum', 'XRemoveServer'];
 
 export const extendedDeepModels: readonly DeepModel[] = [
-  { name: 'follower_reads', config: 'models/MCRaftExtendedDeep_follower_reads.cfg' },
-  { name: 'two_reads', config: 'models/MCRaftExtendedDeep_two_reads.cfg' },
-  { name: 'sizes', config: 'models/MCRaftExtendedDeep_sizes.cfg' },
-  { name: 'chunks', config: 'models/MCRaftExtendedDeep_chunks.cfg' },
-  { name: 'chunks_leaders', config: 'models/MCRaftExtendedDeep_chunks_leaders.cfg' },
-  { name: 'chunks_prevote', config: 'models/MCRaftExtendedDeep_chunks_prevote.cfg' },
-  { name: 'retained_only', config: 'models/MCRaftExtendedDeep_retained_only.cfg' },
-  { name: 'retained', config: 'models/MCRaftExtendedDeep_retained.cfg' },
+  { name: 'follower_reads' },
+  { name: 'two_reads' },
+  { name: 'sizes' },
+  { name: 'chunks' },
+  { name: 'chunks_leaders' },
+  { name: 'chunks_prevote' },
+  { name: 'retained_only' },
+  { name: 'retained' },
   { name: 'walks_behind', config: 'models/MCRaftExtendedDeep_walks.cfg', walks: raftWalks(4, 70, RARE) },
 ];
 
-export const extendedModels: readonly BoundModel[] = [
-  { name: 'small', config: 'models/MCRaftExtended_small.cfg', size: 'small' },
-  { name: 'rounds', config: 'models/MCRaftExtended_rounds.cfg', size: 'default' },
-  { name: 'joint', config: 'models/MCRaftExtended_joint.cfg', size: 'default' },
-  { name: 'handover', config: 'models/MCRaftExtended_handover.cfg', size: 'default' },
-  { name: 'leaves', config: 'models/MCRaftExtended_leaves.cfg', size: 'default' },
-  { name: 'joint_reads', config: 'models/MCRaftExtended_joint_reads.cfg', size: 'default' },
-  { name: 'terms', config: 'models/MCRaftExtended_terms.cfg', size: 'default' },
-  { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
-  { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
-  { name: 'leases', config: 'models/MCRaftExtended_leases.cfg', size: 'default' },
-  { name: 'mixed_leases', config: 'models/MCRaftExtended_mixed_leases.cfg', size: 'default' },
-  { name: 'mixed_times', config: 'models/MCRaftExtended_mixed_times.cfg', size: 'default' },
-  { name: 'walks', config: 'models/MCRaftExtended_walks.cfg', size: 'walks', walks: raftWalks(3, 120, RARE) },
-];
+export const extendedModels: readonly BoundModel[] = modelsOf('MCRaftExtended', [
+  { name: 'small', size: 'small' },
+  { name: 'rounds' },
+  { name: 'joint' },
+  { name: 'handover' },
+  { name: 'leaves' },
+  { name: 'joint_reads' },
+  { name: 'terms' },
+  { name: 'members' },
+  { name: 'voters' },
+  { name: 'leases' },
+  { name: 'mixed_leases' },
+  { name: 'mixed_times' },
+  { name: 'walks', walks: raftWalks(3, 120, RARE) },
+]);
 
-export const extendedStepModels: readonly BoundModel[] = [
-  { name: 'catch_up', config: 'models/MCRaftExtended_catch_up.cfg', size: 'default' },
-  { name: 'read_waits', config: 'models/MCRaftExtended_read_waits.cfg', size: 'default' },
-  { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
-  { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
-  { name: 'leases', config: 'models/MCRaftExtended_leases.cfg', size: 'default' },
-  { name: 'walks', config: 'models/MCRaftExtended_walks.cfg', size: 'walks', walks: raftWalks(6, 60, RARE) },
-  { name: 'lease_walks', config: 'models/MCRaftExtended_lease_walks.cfg', size: 'walks', walks: raftWalks(8, 120, RARE) },
-];
+export const extendedStepModels: readonly BoundModel[] = modelsOf('MCRaftExtended', [
+  { name: 'catch_up' },
+  { name: 'read_waits' },
+  { name: 'members' },
+  { name: 'voters' },
+  { name: 'leases' },
+  { name: 'walks', walks: raftWalks(6, 60, RARE) },
+  { name: 'lease_walks', walks: raftWalks(8, 120, RARE) },
+]);

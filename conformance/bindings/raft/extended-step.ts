@@ -2,12 +2,11 @@
 import { match } from 'ts-pattern';
 import { type Model, mapValues, none } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
-import { observed } from '../../../src/system/index.ts';
 import type { Binding, OwedStep, Refinement, Tla } from '../../runner/index.ts';
+import type { ServerAction, StepOf } from '../common/actions.ts';
+import { rememberingObserver } from '../common/by-server.ts';
 import { once, owedIn } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
-import { rememberingObserver } from '../system/remember.ts';
-import type { StepOf } from './binding.ts';
+import { observedModel } from '../system/model.ts';
 import { type Elapse, withClocks } from './clocks.ts';
 import { elapseStep, extendedStepOf, extendedVariables, raftExtendedConfig, ratesOf, type Variable } from './extended.ts';
 import { extendedStepModels } from './extended-models.ts';
@@ -18,9 +17,9 @@ type Table = Refinement<code.ObservedRaft, Action, Variable>;
 type Owed = OwedStep<code.ObservedRaft>;
 
 /** What a server must do for an event, in addition to the duties in step.ts. */
-function moreOwed(specStep: StepOf, a: Action, after: code.RaftState, before: code.RaftState): readonly Owed[] {
+function moreOwed(specStep: StepOf<ServerAction>, a: Action, after: code.RaftState, before: code.RaftState): readonly Owed[] {
   // A repeated message does not change the network, so the duty to repeat it is tested in an empty network.
-  const again = (action: Parameters<StepOf>[0]): readonly Owed[] => owedIn<never>(none(), once(specStep(action)));
+  const again = (action: ServerAction): readonly Owed[] => owedIn<never>(none(), once(specStep(action)));
   return match<Action, readonly Owed[]>(a)
     .with({ type: 'ClientRead' }, ({ i, r }) => ['FollowerRead', 'RequestReadIndex'].map((type) => once(specStep({ type, i, r }))))
     .with({ type: 'HeartbeatTimeout' }, ({ i }) => code.extendedOf(after).asking.flatMap((r) => again({ type: 'RequestReadIndex', i, r })))
@@ -45,7 +44,7 @@ function table(t: Tla, config: code.RaftModelConfig, own: typeof code): Table {
   const { actions, owed, properties = {}, strangers } = eventRules(dialect, config, own);
   return {
     variables: extendedVariables(t, config),
-    actions: { ...actions, LeaseRead: (a) => [specStep(a)], Elapse: elapseStep(t, config.servers) },
+    actions: { ...actions, LeaseRead: (a) => [specStep(a)], Elapse: (a) => [elapseStep(t, config.servers, a)] },
     owed(a, to, from) {
       if (a.type === 'LeaseRead') return [once(specStep(a))];
       return isTimed(a) ? [] : (owed?.(a, to, from) ?? []);
@@ -65,7 +64,7 @@ export function raftExtendedStepBinding(own: typeof code = code): Binding<code.O
     models: extendedStepModels,
     code: (constant): Model<code.ObservedRaft, Action> => {
       const config = raftExtendedConfig(constant);
-      const servers = observed(rememberingModel(own.raftExtendedStep, config), rememberingObserver(own.raftExtendedStepObserver(config)));
+      const servers = observedModel(own.raftExtendedStep, config, rememberingObserver(own.raftExtendedStepObserver(config)));
       return withClocks(servers, config.servers, ratesOf(constant), (i, p, d) => own.step(config, i, p, { type: 'Elapse', d }).state);
     },
     refinement: (t, constant) => table(t, raftExtendedConfig(constant), own),

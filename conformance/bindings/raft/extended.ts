@@ -1,23 +1,21 @@
 /** The binding between spec/raft/RaftExtended.tla and src/raft: follower reads, snapshots in chunks and retained entries. */
-import { type Model, mapOf, mapValues } from '../../../src/core/index.ts';
+import type { Model } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
-import { observed } from '../../../src/system/index.ts';
 import {
   type Abstraction,
   asNumber,
   asNumbers,
   type Binding,
-  ofPart,
   type Plain,
-  type Refinement,
   type SpecStep,
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
-import { type ActionPattern, withDeepModels } from '../common/deep.ts';
-import { perProcess, processesOf, renamed } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
-import { raftConfig, raftStepOf, type StepOf, sourceOf, values } from './binding.ts';
+import { type Named, prefixed, type ServerAction, type StepOf, specStepOf } from '../common/actions.ts';
+import { withDeepModels } from '../common/deep.ts';
+import { perProcess } from '../common/systems.ts';
+import { observedModel } from '../system/model.ts';
+import { raftConfig, sourceOf, values } from './binding.ts';
 import { type Elapse, elapsed, withClocks } from './clocks.ts';
 import { extendedDeepModels, extendedModels, extendedRuns } from './extended-models.ts';
 import { ACTIONS } from './generated.ts';
@@ -25,13 +23,7 @@ import { type Variable as LeaseVariable, leaseVariables, raftLeaseConfig } from 
 
 export type Variable = LeaseVariable | keyof code.Extended;
 
-/** An action of the code, under its name in the specification. */
-interface Action {
-  readonly type: string;
-  readonly action: code.RaftExtendedAction | Elapse;
-}
-
-type Table = Refinement<code.ObservedRaft, Action, Variable>;
+type Action = Named<code.RaftExtendedAction | Elapse>;
 
 /** The new actions, each with its file in src/raft. */
 const FILES: Readonly<Record<string, string>> = {
@@ -62,59 +54,35 @@ export function ratesOf(constant: (name: string) => Plain): readonly number[] {
   return constant('Leases') === true ? asNumbers(constant('Rates')) : [];
 }
 
-/** The specification puts an X before the name of each action that it inherits. */
-function nameOf(type: string): string {
-  return Object.hasOwn(FILES, type) ? type : `X${type}`;
-}
+const ADDED = Object.keys(FILES);
+const names = prefixed('X', [...ADDED, ...Object.keys(ACTIONS), 'LeaseRead', 'Elapse'], ADDED);
 
 /** Maps an action of one server to its step in the specification. */
-export function extendedStepOf(t: Tla): StepOf {
-  const specStep = raftStepOf(t);
-  return (a) => ({ ...specStep(a), name: nameOf(a.type) });
+export function extendedStepOf(t: Tla): StepOf<ServerAction> {
+  return names.stepOf(specStepOf(t));
 }
 
 /** The step in which time passes. */
-export function elapseStep(t: Tla, servers: readonly string[]): (a: Elapse) => readonly SpecStep[] {
-  return (a) => [{ name: 'XElapse', parameters: [elapsed(t, servers, a)] }];
+export function elapseStep(t: Tla, servers: readonly string[], a: Elapse): SpecStep {
+  return { name: 'XElapse', parameters: [elapsed(t, servers, a)] };
 }
 
 /** Computes each variable of the specification from a state of the code. */
-export function extendedVariables(t: Tla, config: code.RaftModelConfig): Table['variables'] {
-  const v = values(t, config);
-  const field = <K extends keyof code.Extended>(key: K, value: (x: code.Extended[K]) => TlaValue): Abstraction<code.ObservedRaft> =>
-    ofPart(
-      processesOf,
-      perProcess(t, config.servers, (p: code.RaftState) => value(code.extendedOf(p)[key])),
-    );
+export function extendedVariables(t: Tla, config: code.RaftModelConfig): Readonly<Record<Variable, Abstraction<code.ObservedRaft>>> {
+  const v = values(t);
+  const field = <K extends keyof code.Extended>(key: K, value: (x: code.Extended[K]) => TlaValue) =>
+    perProcess(t, config.servers, (p: code.RaftState) => value(code.extendedOf(p)[key]));
+  const incoming = t.cached((x: code.Extended['incoming']) => t.record({ index: t.int(x.index), data: v.machine(x.data) }));
+  const offsets = t.cached((x: code.Extended['offsets']) => t.fn(config.servers, (j) => t.int(x[j] ?? 0)));
+  const retained = t.cached((x: code.Extended['retained']) => t.record({ prevTerm: t.int(x.prevTerm), entries: v.log(x.entries) }));
   return {
     ...leaseVariables(t, config),
     asking: field('asking', v.names),
     waiting: field('waiting', v.reads),
-    incoming: field(
-      'incoming',
-      t.cached(({ index, data }) => t.record({ index: t.int(index), data: v.machine(data) })),
-    ),
-    offsets: field(
-      'offsets',
-      t.cached((x) => t.fn(config.servers, (j) => t.int(x[j] ?? 0))),
-    ),
-    retained: field(
-      'retained',
-      t.cached(({ prevTerm, entries }) => t.record({ prevTerm: t.int(prevTerm), entries: v.log(entries) })),
-    ),
+    incoming: field('incoming', incoming),
+    offsets: field('offsets', offsets),
+    retained: field('retained', retained),
   };
-}
-
-function steps(t: Tla, { servers }: code.RaftModelConfig): Table['actions'] {
-  const specStep = extendedStepOf(t);
-  const elapse = elapseStep(t, servers);
-  const step = ({ action }: Action): readonly SpecStep[] => (action.type === 'Elapse' ? elapse(action) : [specStep(action)]);
-  return mapOf([...Object.keys(FILES), ...Object.keys(ACTIONS), 'LeaseRead', 'Elapse'].map(nameOf), () => step);
-}
-
-/** Makes a pattern of a run match the renamed action. */
-function renamedPattern(action: ActionPattern): ActionPattern {
-  return { type: nameOf(action.type), action };
 }
 
 /** Binds RaftExtended.tla to src/raft. `own` is the code to check, which may be a mutant. */
@@ -126,18 +94,20 @@ export function raftExtendedBinding(own: typeof code = code): Binding<code.Obser
     models: extendedModels,
     code: (constant): Model<code.ObservedRaft, Action> => {
       const config = raftExtendedConfig(constant);
-      const servers = observed(rememberingModel(own.raftExtended, config), code.raftExtendedObserver(config));
+      const servers = observedModel(own.raftExtended, config, code.raftExtendedObserver(config));
       const timed = withClocks(
         servers,
         config.servers,
         ratesOf(constant),
         (i, p, d) => own.protocol.step(config, i, p, { type: 'Elapse', d })?.state,
       );
-      return renamed(timed, (action): Action => ({ type: nameOf(action.type), action }));
+      return names.model(timed);
     },
-    refinement: (t, constant): Table => {
+    refinement: (t, constant) => {
       const config = raftExtendedConfig(constant);
-      return { variables: extendedVariables(t, config), actions: steps(t, config) };
+      const specStep = extendedStepOf(t);
+      const actions = names.table((a: Action['action']) => (a.type === 'Elapse' ? elapseStep(t, config.servers, a) : specStep(a)));
+      return { variables: extendedVariables(t, config), actions };
     },
     source: (type) => {
       const name = type.replace(/^X/, '');
@@ -145,6 +115,5 @@ export function raftExtendedBinding(own: typeof code = code): Binding<code.Obser
       return file === undefined ? sourceOf(name) : { file: `src/raft/${file}.ts`, name };
     },
   };
-  const runs = mapValues(extendedRuns, (run) => run.map((step) => ('type' in step ? renamedPattern(step) : step.map(renamedPattern))));
-  return withDeepModels(binding, runs, extendedDeepModels);
+  return withDeepModels(binding, names.runs(extendedRuns), extendedDeepModels);
 }

@@ -11,65 +11,44 @@ import {
   raftLease,
   raftLeaseObserver,
 } from '../../../src/raft/index.ts';
-import { observed } from '../../../src/system/index.ts';
-import {
-  asMap,
-  asNames,
-  asNumber,
-  asNumbers,
-  type Binding,
-  type BoundModel,
-  ofPart,
-  type Plain,
-  type Refinement,
-  type SpecStep,
-  type Tla,
-} from '../../runner/index.ts';
-import { networkOf, processesOf, renamed } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
-import { raftConfig, raftMessages, raftStepOf, raftVariables } from './binding.ts';
-import { quorumLeaseModels } from './check-quorum.ts';
+import { asMap, asNames, asNumber, asNumbers, type Binding, ofPart, type Plain, type Refinement, type Tla } from '../../runner/index.ts';
+import { grouped, type Named, specStepOf, specStepWith } from '../common/actions.ts';
+import { modelsOf } from '../common/models.ts';
+import { networkOf, processesOf } from '../common/systems.ts';
+import { observedModel } from '../system/model.ts';
+import { raftConfig, raftVariables, values } from './binding.ts';
 import { type Elapse, elapsed, withClocks } from './clocks.ts';
 import type { Variable as RaftVariable } from './generated.ts';
 import { raftWalks } from './walks.ts';
 
 export type Variable = RaftVariable | 'promise' | 'lease' | 'permitted';
 
-/** The actions of Raft.tla for which RaftLease.tla has a `Timed` version. */
-const TIMED = [
-  'Timeout',
-  'UpdateTerm',
-  'HandleRequestPreVoteRequest',
-  'HandleRequestVoteRequest',
-  'HandleAppendEntriesRequest',
-  'HandleAppendEntriesResponse',
-  'StartReadRound',
-  'AnswerReads',
-  'Retire',
-  'SendTimeoutNow',
-  'HandleTimeoutNowRequest',
-  'Restart',
-  'LoseQuorum',
-] as const;
+/** The names in RaftLease.tla of the actions that involve time. */
+const NAMES = {
+  Timeout: 'TimedTimeout',
+  UpdateTerm: 'TimedUpdateTerm',
+  HandleRequestPreVoteRequest: 'TimedHandleRequestPreVoteRequest',
+  HandleRequestVoteRequest: 'TimedHandleRequestVoteRequest',
+  HandleAppendEntriesRequest: 'TimedHandleAppendEntriesRequest',
+  HandleAppendEntriesResponse: 'TimedHandleAppendEntriesResponse',
+  StartReadRound: 'TimedStartReadRound',
+  AnswerReads: 'TimedAnswerReads',
+  LeaseRead: 'LeaseRead',
+  AddServer: 'TimedReconfigure',
+  RemoveServer: 'TimedReconfigure',
+  ChangeVoters: 'TimedReconfigure',
+  LeaveJoint: 'TimedReconfigure',
+  Retire: 'TimedRetire',
+  SendTimeoutNow: 'TimedSendTimeoutNow',
+  HandleTimeoutNowRequest: 'TimedHandleTimeoutNowRequest',
+  Restart: 'TimedRestart',
+  LoseQuorum: 'TimedLoseQuorum',
+} as const;
 
-const VOTER_CHANGES: readonly RaftLeaseAction['type'][] = ['AddServer', 'RemoveServer', 'ChangeVoters', 'LeaveJoint'];
+type Name = (typeof NAMES)[keyof typeof NAMES] | 'Untimed';
+const names = grouped<Name>(NAMES, 'Untimed');
 
-type Name = `Timed${(typeof TIMED)[number]}` | 'LeaseRead' | 'Untimed';
-
-/** The name of an action in RaftLease.tla. */
-function nameOf({ type }: RaftLeaseAction): Step['type'] {
-  if (type === 'LeaseRead') return type;
-  if (VOTER_CHANGES.includes(type)) return 'TimedReconfigure';
-  const timed = TIMED.find((name) => name === type);
-  return timed === undefined ? 'Untimed' : `Timed${timed}`;
-}
-
-/** A step of one server. */
-type Step =
-  | { readonly type: Name; readonly action: RaftLeaseAction }
-  | { readonly type: 'TimedReconfigure'; readonly action: RaftLeaseAction };
-
-type Action = Step | Elapse;
+type Action = Named<RaftLeaseAction, Exclude<Name, 'TimedReconfigure'>> | Named<RaftLeaseAction, 'TimedReconfigure'> | Elapse;
 type Table = Refinement<ObservedRaft, Action, Variable>;
 
 /** Builds the code's configuration from the constants of a model. */
@@ -109,35 +88,17 @@ function timedModel(
   rates: readonly number[],
   startsLed: boolean,
 ): Model<ObservedRaft, Action> {
-  const servers = observed(rememberingModel(assembly, config), raftLeaseObserver(config));
-  const named = renamed(servers, (action): Step => ({ type: nameOf(action), action }));
+  const servers = observedModel(assembly, config, raftLeaseObserver(config));
+  const named = names.model(servers);
   const timed = withClocks(named, config.servers, rates, (i, p, d) => assembly.protocol.step(config, i, p, { type: 'Elapse', d })?.state);
   return { ...timed, init: () => timed.init().map((s) => (startsLed ? led(config, s) : s)) };
 }
 
 /** The name and the parameters of each step in the specification. */
 function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
-  const specStep = raftStepOf(t);
-  const step = ({ type: name, action }: Step): readonly SpecStep[] => [
-    { name, parameters: name === 'Untimed' ? [] : specStep(action).parameters },
-  ];
   return {
-    TimedTimeout: step,
-    TimedUpdateTerm: step,
-    TimedHandleRequestPreVoteRequest: step,
-    TimedHandleRequestVoteRequest: step,
-    TimedHandleAppendEntriesRequest: step,
-    TimedHandleAppendEntriesResponse: step,
-    TimedStartReadRound: step,
-    TimedAnswerReads: step,
-    LeaseRead: step,
-    TimedReconfigure: ({ type: name, action }) => [{ name, parameters: specStep(action).parameters.slice(0, 1) }],
-    TimedRetire: step,
-    TimedSendTimeoutNow: step,
-    TimedHandleTimeoutNowRequest: step,
-    TimedRestart: step,
-    TimedLoseQuorum: step,
-    Untimed: step,
+    ...names.table(names.stepOf(specStepOf(t))),
+    TimedReconfigure: ({ type, action }) => [specStepWith(t, type, action.i)],
     Elapse: (a) => [{ name: 'Elapse', parameters: [elapsed(t, servers, a)] }],
   };
 }
@@ -145,7 +106,7 @@ function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
 /** Computes the variables of RaftLease.tla. Without leases, they keep their initial values. */
 export function leaseVariables(t: Tla, config: RaftModelConfig): Table['variables'] {
   const { servers } = config;
-  const message = raftMessages(t, config);
+  const { message } = values(t);
   const lease = t.cached((x: Lease) => t.record({ left: t.int(x.left), claim: t.int(x.claim), yielded: t.bool(x.yielded) }));
   const missing = config.leases === undefined ? 0 : -1;
   const none: Lease = { left: missing, claim: missing, yielded: false };
@@ -163,24 +124,24 @@ export function leaseVariables(t: Tla, config: RaftModelConfig): Table['variable
 const RARE = ['TimedTimeout', 'TimedRestart', 'TimedLoseQuorum', 'TimedSendTimeoutNow'];
 
 /** The models of RaftLease.tla. */
-const raftLeaseModels: readonly BoundModel[] = [
-  { name: 'small', config: 'models/MCRaftLease_small.cfg', size: 'small' },
-  { name: 'lease', config: 'MCRaftLease.cfg', size: 'default' },
-  { name: 'leaves', config: 'models/MCRaftLease_leaves.cfg', size: 'default' },
-  { name: 'handover', config: 'models/MCRaftLease_handover.cfg', size: 'default' },
-  { name: 'together', config: 'models/MCRaftLease_together.cfg', size: 'default' },
-  { name: 'mixed_members', config: 'models/MCRaftLease_mixed_members.cfg', size: 'default' },
-  { name: 'mixed_elections', config: 'models/MCRaftLease_mixed_elections.cfg', size: 'default' },
-  { name: 'times_members', config: 'models/MCRaftLease_times_members.cfg', size: 'default' },
-  { name: 'times_elections', config: 'models/MCRaftLease_times_elections.cfg', size: 'default' },
-  { name: 'walks', config: 'models/MCRaftLease_walks.cfg', size: 'walks', walks: raftWalks(12, 250, RARE) },
-  { name: 'mixed_walks', config: 'models/MCRaftLease_mixed_walks.cfg', size: 'walks', walks: raftWalks(4, 250, RARE) },
-  { name: 'restart', config: 'models/MCRaftLease_restart.cfg', size: 'large' },
-  { name: 'transfer', config: 'models/MCRaftLease_transfer.cfg', size: 'large' },
-  { name: 'removal', config: 'models/MCRaftLease_removal.cfg', size: 'large' },
-  { name: 'joint', config: 'models/MCRaftLease_joint.cfg', size: 'large' },
-  ...quorumLeaseModels,
-];
+const raftLeaseModels = modelsOf('MCRaftLease', [
+  { name: 'small', size: 'small' },
+  { name: 'lease', config: 'MCRaftLease.cfg' },
+  { name: 'leaves' },
+  { name: 'handover' },
+  { name: 'together' },
+  { name: 'mixed_members' },
+  { name: 'mixed_elections' },
+  { name: 'times_members' },
+  { name: 'times_elections' },
+  { name: 'walks', walks: raftWalks(12, 250, RARE) },
+  { name: 'mixed_walks', walks: raftWalks(4, 250, RARE) },
+  { name: 'restart', size: 'large' },
+  { name: 'transfer', size: 'large' },
+  { name: 'removal', size: 'large' },
+  { name: 'joint', size: 'large' },
+  { name: 'quorum' },
+]);
 
 /** Binds RaftLease.tla to src/raft. `assembly` is the code to check, which may be a mutant. */
 export function raftLeaseBinding(assembly: typeof raftLease = raftLease): Binding<ObservedRaft, Action, Variable> {

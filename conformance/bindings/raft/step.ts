@@ -21,29 +21,28 @@ import {
   Voters,
 } from '../../../src/raft/index.ts';
 import { Committable, ConfigIndexes } from '../../../src/raft/log.ts';
-import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../runner/index.ts';
-import { owedByServer } from '../common/by-server.ts';
+import type { Binding, OwedStep, Refinement, Stranger } from '../../runner/index.ts';
+import { actionTable, type ServerAction, type StepOf, specStepOf } from '../common/actions.ts';
+import { MEMBER_CHANGES, owedByServer, plannedByServer, rememberingObserver } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
+import { modelsOf } from '../common/models.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
-import { rememberingModel } from '../system/model.ts';
-import { perEvent, rememberingObserver } from '../system/remember.ts';
-import { type RaftCode, raftConfig, raftHelpers, raftStepOf, raftVariables, type StepOf } from './binding.ts';
-import { quorumStepModels } from './check-quorum.ts';
+import { observedModel } from '../system/model.ts';
+import { type RaftCode, raftConfig, raftHelpers, raftVariables } from './binding.ts';
 import { deepStepModels, stepRuns } from './deep.ts';
 import type { Variable } from './generated.ts';
 import { raftWalks } from './walks.ts';
 
 /** These models allow more messages than the others, because one event may send to every member. */
-const models: readonly BoundModel[] = [
-  { name: 'replication', config: 'models/MCRaft_step.cfg', size: 'default' },
-  { name: 'reads', config: 'models/MCRaft_step_reads.cfg', size: 'default' },
-  { name: 'membership', config: 'models/MCRaft_step_membership.cfg', size: 'default' },
-  { name: 'pipelined', config: 'models/MCRaft_step_pipelined.cfg', size: 'default' },
-  { name: 'joint', config: 'models/MCRaft_step_joint.cfg', size: 'default' },
-  { name: 'walks', config: 'models/MCRaft_step_walks.cfg', size: 'walks', walks: raftWalks(15, 150) },
-  ...quorumStepModels,
-];
+const models = modelsOf('MCRaft_step', [
+  { name: 'replication', config: 'models/MCRaft_step.cfg' },
+  { name: 'reads' },
+  { name: 'membership' },
+  { name: 'pipelined' },
+  { name: 'joint' },
+  { name: 'walks', walks: raftWalks(15, 150) },
+  { name: 'quorum', config: 'models/MCRaft_quorum_together.cfg' },
+]);
 
 type Owed = OwedStep<ObservedRaft>;
 type Received = Extract<RaftStepAction, { readonly type: 'Receive' }>;
@@ -56,11 +55,10 @@ function actionOf(i: string, input: RaftInput): RaftInput & { readonly i: string
   return 'm' in input ? { ...input, i, j: sender(input.m) } : { ...input, i };
 }
 
-function steps(specStep: StepOf, config: RaftModelConfig, own: RaftCode): Table['actions'] {
-  const ofServer = perEvent((server: RaftState, a: { readonly i: string } & RaftEvent) =>
+function steps(specStep: StepOf<ServerAction>, config: RaftModelConfig, own: RaftCode): Table['actions'] {
+  const planned = plannedByServer((server: RaftState, a: { readonly i: string } & RaftEvent) =>
     own.plan(config, a.i, server, a).map((input) => specStep(actionOf(a.i, input))),
   );
-  const planned = (a: { readonly i: string } & RaftEvent, from: ObservedRaft): readonly SpecStep[] => ofServer(at(from.processes, a.i), a);
   return {
     Receive: planned,
     ElectionTimeout: planned,
@@ -68,10 +66,7 @@ function steps(specStep: StepOf, config: RaftModelConfig, own: RaftCode): Table[
     ClientRequest: planned,
     ClientRead: planned,
     TakeSnapshot: planned,
-    AddLearner: planned,
-    AddServer: planned,
-    RemoveServer: planned,
-    ChangeVoters: planned,
+    ...actionTable(MEMBER_CHANGES, planned),
     TransferLeadership: planned,
     AbortTransfer: planned,
     QuorumTimeout: planned,
@@ -95,7 +90,8 @@ function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties'
   return {
     /** A removed leader sends TimeoutNow to the first voter that has its whole log. The specification would let it just step down. */
     HandsOverWhenRemoved: (a, to, from) => {
-      const [before, after] = [at(from.processes, a.i), at(to.processes, a.i)];
+      const before = at(from.processes, a.i);
+      const after = at(to.processes, a.i);
       const isRemoved = before.state === 'Leader' && after.state === 'Follower' && after.currentTerm === before.currentTerm;
       if (a.type !== 'Receive' || !isRemoved || before.transferee !== undefined) return true;
       const next = Voters(after).find((j) => isCaughtUp(j, a, before, after));
@@ -104,7 +100,8 @@ function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties'
     },
     /** RaftRecovery!CoversConfig: a leader's commit includes the configuration by which it has counted. */
     CommitsCoverConfig: (a, to, from) => {
-      const [before, { state, commitIndex }] = [at(from.processes, a.i), at(to.processes, a.i)];
+      const before = at(from.processes, a.i);
+      const { state, commitIndex } = at(to.processes, a.i);
       return state !== 'Leader' || commitIndex === before.commitIndex || ConfigIndexes(before).every((n) => n <= commitIndex);
     },
     /** A leader that stays in office starts a transfer only on request. */
@@ -131,7 +128,7 @@ const REPLICATION = ['AppendEntries', 'InstallSnapshot'];
 
 /** Adapts the binding to a module that extends Raft.tla, and that may add actions to `AT_ONCE` and `REPLICATION`. */
 export interface Dialect {
-  readonly specStep: StepOf;
+  readonly specStep: StepOf<ServerAction>;
   readonly atOnce?: readonly string[];
   readonly replication?: readonly string[];
   readonly moreOwed?: (a: RaftStepAction, after: RaftState, before: RaftState) => readonly Owed[];
@@ -218,14 +215,14 @@ export function raftStepBinding(
     models,
     code: (constant): Model<ObservedRaft, RaftStepAction> => {
       const config = raftConfig(constant);
-      return observed(rememberingModel(assembly, config), rememberingObserver(own.raftStepObserver(config)));
+      return observedModel(assembly, config, rememberingObserver(own.raftStepObserver(config)));
     },
     refinement: (t, constant): Table => {
       const config = raftConfig(constant);
       return {
         variables: raftVariables(t, config),
-        ...eventRules({ specStep: raftStepOf(t) }, config, own),
-        helpers: raftHelpers(t, config, own),
+        ...eventRules({ specStep: specStepOf(t) }, config, own),
+        helpers: raftHelpers(t, own),
       };
     },
     source: () => ({ file: 'src/raft/step.ts', name: 'step' }),

@@ -1,5 +1,5 @@
 /** Maps the three parts of src/storage to their specifications: the log file, the page store and Raft on disk. */
-import { at, type Model, type Tagged } from '../../../src/core/index.ts';
+import { at, type Model } from '../../../src/core/index.ts';
 import { type Blocks, logFile, pageStore, raftOnDisk, storageModel } from '../../../src/storage/index.ts';
 import {
   type Abstraction,
@@ -14,17 +14,14 @@ import {
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
+import { sameActions } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
+import { modelsOf } from '../common/models.ts';
 import { historyOf } from '../common/systems.ts';
 import { logFileDeepModels, logFileRuns, raftOnDiskDeepModels, raftOnDiskRuns } from './deep.ts';
-import type { Action as LogFileSpecAction, Variable as LogFileVariable } from './generated-log-file.ts';
-import type { Action as PageStoreSpecAction, Variable as PageStoreVariable } from './generated-page-store.ts';
-import type { Action as RaftOnDiskSpecAction, Variable as RaftOnDiskVariable } from './generated-raft-on-disk.ts';
-
-/** This type makes the compiler reject a table that omits a variable or an action of the specification. */
-type Table<S, A extends Tagged, V extends string, SpecAction extends Tagged> = Refinement<S, A, V> & {
-  readonly actions: Readonly<Record<SpecAction['type'], unknown>>;
-};
+import { ACTIONS as LOG_FILE_ACTIONS, type Variable as LogFileVariable } from './generated-log-file.ts';
+import { ACTIONS as PAGE_STORE_ACTIONS, type Variable as PageStoreVariable } from './generated-page-store.ts';
+import { ACTIONS as RAFT_ON_DISK_ACTIONS, type Variable as RaftOnDiskVariable } from './generated-raft-on-disk.ts';
 
 function fileOf<F>(s: { readonly file: F }): F {
   return s.file;
@@ -32,7 +29,6 @@ function fileOf<F>(s: { readonly file: F }): F {
 
 type LogFileState = logFile.LogFileState;
 type LogFileAction = logFile.LogFileAction;
-type LogFileTable = Table<LogFileState, LogFileAction, LogFileVariable, LogFileSpecAction>;
 
 /** Builds the code's configuration from the constants of LogFile.tla. */
 export function logFileConfig(constant: (name: string) => Plain): logFile.LogFileConfig {
@@ -44,7 +40,7 @@ export function logFileConfig(constant: (name: string) => Plain): logFile.LogFil
   };
 }
 
-function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): LogFileTable {
+function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): Refinement<LogFileState, LogFileAction, LogFileVariable> {
   const content = (v: logFile.Content): TlaValue => t.model(v ?? (v === null ? 'Garbage' : 'None'));
   const record = t.cached((r: logFile.LogRecord) => t.record({ value: content(r.value), mark: t.int(r.mark) }));
   const places = t.cached((file: Blocks<logFile.LogRecord>) => t.seq(blocks.map((b) => record(file[b] ?? logFile.EMPTY))));
@@ -65,19 +61,7 @@ function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): LogFileTa
       acked: ofPart(historyOf, (h) => values(h.acked)),
       rotten: ofPart(historyOf, (h) => t.bool(h.rotten)),
     },
-    actions: {
-      WriteRecord: (a) => [{ name: 'WriteRecord', parameters: [t.model(a.v)] }],
-      Sync: () => [{ name: 'Sync', parameters: [] }],
-      SyncFails: (a) => [{ name: 'SyncFails', parameters: [numbers(a.kept), numbers(a.torn)] }],
-      WriteBack: (a) => [{ name: 'WriteBack', parameters: [t.int(a.b)] }],
-      Ack: (a) => [{ name: 'Ack', parameters: [t.int(a.n)] }],
-      Apply: () => [{ name: 'Apply', parameters: [] }],
-      Save: () => [{ name: 'Save', parameters: [] }],
-      Crash: (a) => [{ name: 'Crash', parameters: [numbers(a.kept), numbers(a.torn)] }],
-      Rot: (a) => [{ name: 'Rot', parameters: [t.int(a.b)] }],
-      Recover: () => [{ name: 'Recover', parameters: [] }],
-      Refuse: () => [{ name: 'Refuse', parameters: [] }],
-    },
+    actions: sameActions(t, LOG_FILE_ACTIONS),
   };
 }
 
@@ -87,14 +71,14 @@ export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): 
     protocol: 'storage',
     part: 'log-file',
     spec: 'spec/storage/MCLogFile.tla',
-    models: [
-      { name: 'small', config: 'models/MCLogFile_small.cfg', size: 'small' },
-      { name: 'mapped', config: 'MCLogFile.cfg', size: 'default' },
-      { name: 'unmapped', config: 'models/MCLogFile_unmapped.cfg', size: 'default' },
-      { name: 'batches', config: 'models/MCLogFile_batches.cfg', size: 'default' },
-      { name: 'walks', config: 'models/MCLogFile_walks.cfg', size: 'walks', walks: { count: 20, depth: 60 } },
-      { name: 'large', config: 'models/MCLogFile_large.cfg', size: 'large' },
-    ],
+    models: modelsOf('MCLogFile', [
+      { name: 'small', size: 'small' },
+      { name: 'mapped', config: 'MCLogFile.cfg' },
+      { name: 'unmapped' },
+      { name: 'batches' },
+      { name: 'walks', walks: { count: 20, depth: 60 } },
+      { name: 'large', size: 'large' },
+    ]),
     code: (constant): Model<LogFileState, LogFileAction> => storageModel(code, logFileConfig(constant)),
     refinement: (t, constant) => logFileRefinement(t, logFileConfig(constant)),
     source: (name) => ({ file: 'src/storage/log-file/actions.ts', name }),
@@ -104,7 +88,6 @@ export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): 
 
 type PageStoreState = pageStore.PageStoreState;
 type PageStoreAction = pageStore.PageStoreAction;
-type PageStoreTable = Table<PageStoreState, PageStoreAction, PageStoreVariable, PageStoreSpecAction>;
 
 /** Builds the code's configuration from the constants of PageStore.tla. */
 export function pageStoreConfig(constant: (name: string) => Plain): pageStore.PageStoreConfig {
@@ -119,7 +102,10 @@ export function pageStoreConfig(constant: (name: string) => Plain): pageStore.Pa
   };
 }
 
-function pageStoreRefinement(t: Tla, { blocks }: pageStore.PageStoreConfig): PageStoreTable {
+function pageStoreRefinement(
+  t: Tla,
+  { blocks }: pageStore.PageStoreConfig,
+): Refinement<PageStoreState, PageStoreAction, PageStoreVariable> {
   const pages = t.cached((file: Blocks<number>) => t.map(blocks.map((b) => [t.int(b), t.int(file[b] ?? pageStore.NOTHING)] as const)));
   const numbers = t.cached((all: readonly number[]) => t.set(all.map(t.int)));
   return {
@@ -133,19 +119,7 @@ function pageStoreRefinement(t: Tla, { blocks }: pageStore.PageStoreConfig): Pag
       acked: (s) => t.int(s.history.acked),
       rotten: (s) => t.bool(s.history.rotten),
     },
-    actions: {
-      WriteData: () => [{ name: 'WriteData', parameters: [] }],
-      SyncData: () => [{ name: 'SyncData', parameters: [] }],
-      WriteMeta: () => [{ name: 'WriteMeta', parameters: [] }],
-      SyncMeta: () => [{ name: 'SyncMeta', parameters: [] }],
-      SyncFails: (a) => [{ name: 'SyncFails', parameters: [numbers(a.kept), numbers(a.torn)] }],
-      Ack: () => [{ name: 'Ack', parameters: [] }],
-      WriteBack: (a) => [{ name: 'WriteBack', parameters: [t.int(a.b)] }],
-      Crash: (a) => [{ name: 'Crash', parameters: [numbers(a.kept), numbers(a.torn)] }],
-      Rot: (a) => [{ name: 'Rot', parameters: [t.int(a.b)] }],
-      Recover: () => [{ name: 'Recover', parameters: [] }],
-      Refuse: () => [{ name: 'Refuse', parameters: [] }],
-    },
+    actions: sameActions(t, PAGE_STORE_ACTIONS),
   };
 }
 
@@ -157,17 +131,17 @@ export function pageStoreBinding(
     protocol: 'storage',
     part: 'page-store',
     spec: 'spec/storage/MCPageStore.tla',
-    models: [
-      { name: 'small', config: 'models/MCPageStore_small.cfg', size: 'small' },
-      { name: 'two-syncs', config: 'MCPageStore.cfg', size: 'default' },
-      { name: 'checksum', config: 'models/MCPageStore_checksum.cfg', size: 'default' },
-      { name: 'nometasync', config: 'models/MCPageStore_nometasync.cfg', size: 'default' },
-      { name: 'long', config: 'models/MCPageStore_long.cfg', size: 'default' },
-      { name: 'checksum-three', config: 'models/MCPageStore_checksum_three.cfg', size: 'default' },
-      { name: 'nometasync-mapped', config: 'models/MCPageStore_nometasync_mapped.cfg', size: 'default' },
-      { name: 'walks', config: 'models/MCPageStore_walks.cfg', size: 'walks', walks: { count: 4, depth: 200 } },
-      { name: 'large', config: 'models/MCPageStore_large.cfg', size: 'large' },
-    ],
+    models: modelsOf('MCPageStore', [
+      { name: 'small', size: 'small' },
+      { name: 'two-syncs', config: 'MCPageStore.cfg' },
+      { name: 'checksum' },
+      { name: 'nometasync' },
+      { name: 'long' },
+      { name: 'checksum-three', config: 'models/MCPageStore_checksum_three.cfg' },
+      { name: 'nometasync-mapped', config: 'models/MCPageStore_nometasync_mapped.cfg' },
+      { name: 'walks', walks: { count: 4, depth: 200 } },
+      { name: 'large', size: 'large' },
+    ]),
     code: (constant): Model<PageStoreState, PageStoreAction> => storageModel(code, pageStoreConfig(constant)),
     refinement: (t, constant) => pageStoreRefinement(t, pageStoreConfig(constant)),
     source: (name) => ({ file: 'src/storage/page-store/actions.ts', name }),
@@ -176,7 +150,6 @@ export function pageStoreBinding(
 
 type RaftOnDiskState = raftOnDisk.RaftOnDiskState;
 type RaftOnDiskAction = raftOnDisk.RaftOnDiskAction;
-type RaftOnDiskTable = Table<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable, RaftOnDiskSpecAction>;
 
 /** Builds the code's configuration from the constants of RaftOnDisk.tla. */
 export function raftOnDiskConfig(constant: (name: string) => Plain): raftOnDisk.RaftOnDiskConfig {
@@ -189,7 +162,10 @@ export function raftOnDiskConfig(constant: (name: string) => Plain): raftOnDisk.
   };
 }
 
-function raftOnDiskRefinement(t: Tla, { servers }: raftOnDisk.RaftOnDiskConfig): RaftOnDiskTable {
+function raftOnDiskRefinement(
+  t: Tla,
+  { servers }: raftOnDisk.RaftOnDiskConfig,
+): Refinement<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable> {
   const parts = t.cached((all: readonly raftOnDisk.Part[]) => t.set(all.map(t.str)));
   const content = t.cached((c: raftOnDisk.Content) =>
     t.record({ term: t.int(c.term), vote: t.model(c.vote ?? 'None'), entry: t.int(c.entry) }),
@@ -222,17 +198,8 @@ function raftOnDiskRefinement(t: Tla, { servers }: raftOnDisk.RaftOnDiskConfig):
       ),
     },
     actions: {
-      Timeout: (a) => [{ name: 'Timeout', parameters: [t.model(a.i)] }],
-      UpdateTerm: (a) => [{ name: 'UpdateTerm', parameters: [t.model(a.i), t.model(a.j)] }],
-      Vote: (a) => [{ name: 'Vote', parameters: [t.model(a.i), t.model(a.j)] }],
-      Sync: (a) => [{ name: 'Sync', parameters: [t.model(a.i)] }],
-      Reply: (a) => [{ name: 'Reply', parameters: [t.model(a.i), t.model(a.j)] }],
-      BecomeLeader: (a) => [{ name: 'BecomeLeader', parameters: [t.model(a.i)] }],
-      ClientRequest: (a) => [{ name: 'ClientRequest', parameters: [t.model(a.i)] }],
-      AppendEntries: (a) => [{ name: 'AppendEntries', parameters: [t.model(a.i), t.model(a.j)] }],
-      Acknowledge: (a) => [{ name: 'Acknowledge', parameters: [t.model(a.i)] }],
-      CountItself: (a) => [{ name: 'CountItself', parameters: [t.model(a.i)] }],
-      Commit: (a) => [{ name: 'Commit', parameters: [t.model(a.i)] }],
+      ...sameActions(t, RAFT_ON_DISK_ACTIONS),
+      // The parts of a server's state are strings, and not model values.
       Crash: (a) => [{ name: 'Crash', parameters: [t.model(a.i), parts(a.kept)] }],
     },
   };
@@ -246,16 +213,16 @@ export function raftOnDiskBinding(
     protocol: 'storage',
     part: 'raft-on-disk',
     spec: 'spec/storage/MCRaftOnDisk.tla',
-    models: [
-      { name: 'small', config: 'models/MCRaftOnDisk_small.cfg', size: 'small' },
-      { name: 'one-record', config: 'MCRaftOnDisk.cfg', size: 'default' },
-      { name: 'two-records', config: 'models/MCRaftOnDisk_records.cfg', size: 'default' },
-      { name: 'rivals-small', config: 'models/MCRaftOnDisk_rivals_small.cfg', size: 'default' },
-      { name: 'walks', config: 'models/MCRaftOnDisk_walks.cfg', size: 'walks', walks: { count: 30, depth: 150 } },
-      { name: 'weighted', config: 'models/MCRaftOnDisk_weighted.cfg', size: 'walks', walks: { count: 8, depth: 100 } },
-      { name: 'rivals', config: 'models/MCRaftOnDisk_rivals.cfg', size: 'large' },
-      { name: 'terms', config: 'models/MCRaftOnDisk_terms.cfg', size: 'large' },
-    ],
+    models: modelsOf('MCRaftOnDisk', [
+      { name: 'small', size: 'small' },
+      { name: 'one-record', config: 'MCRaftOnDisk.cfg' },
+      { name: 'two-records', config: 'models/MCRaftOnDisk_records.cfg' },
+      { name: 'rivals-small', config: 'models/MCRaftOnDisk_rivals_small.cfg' },
+      { name: 'walks', walks: { count: 30, depth: 150 } },
+      { name: 'weighted', walks: { count: 8, depth: 100 } },
+      { name: 'rivals', size: 'large' },
+      { name: 'terms', size: 'large' },
+    ]),
     code: (constant): Model<RaftOnDiskState, RaftOnDiskAction> => storageModel(code, raftOnDiskConfig(constant)),
     refinement: (t, constant) => raftOnDiskRefinement(t, raftOnDiskConfig(constant)),
     source: (name) => ({ file: 'src/storage/raft-on-disk/actions.ts', name }),

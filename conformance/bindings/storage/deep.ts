@@ -19,7 +19,7 @@ const nine: Run = [
 export const logFileRuns: Readonly<Record<string, Run>> = { '9 of 11': nine, '9 of 13': nine };
 
 export const logFileDeepModels: readonly DeepModel[] = [
-  { name: 'long', config: 'models/MCLogFileDeep_long.cfg' },
+  { name: 'long' },
   { name: 'long-walks', config: 'models/MCLogFileDeep_walks.cfg', walks: { count: 40, depth: 60 } },
 ];
 
@@ -42,6 +42,6 @@ function leadInTermNine(...voters: readonly string[]): Run {
 export const raftOnDiskRuns: Readonly<Record<string, Run>> = { unsynced: leadInTermNine('s3'), five: leadInTermNine('s3', 's4') };
 
 export const raftOnDiskDeepModels: readonly DeepModel[] = [
-  { name: 'takeover', config: 'models/MCRaftOnDiskDeep_takeover.cfg' },
+  { name: 'takeover' },
   { name: 'five-walks', config: 'models/MCRaftOnDiskDeep_walks.cfg', walks: { count: 25, depth: 160 } },
 ];

@@ -1,16 +1,19 @@
 /** A faster model of a system, which caches steps because a search meets the same processes and networks many times. */
 import {
   type Assembly,
+  kept,
   type Model,
   type Move,
   type Network,
   none,
+  type Observed,
+  type Observer,
   type Outcome,
   type System,
   type Tagged,
   unreachable,
 } from '../../../src/core/index.ts';
-import { inFlight, initial, perform, restarted } from '../../../src/system/index.ts';
+import { inFlight, initial, observed, perform, restarted } from '../../../src/system/index.ts';
 import { afterStep } from '../../../src/system/network.ts';
 import { Distinct } from './distinct.ts';
 import { Memory } from './remember.ts';
@@ -38,6 +41,15 @@ export function rememberingModel<C, S extends object, I extends Tagged, M extend
   return new SystemModel(assembly, config);
 }
 
+/** A `rememberingModel` with the history variables of its specification. */
+export function observedModel<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged, H>(
+  assembly: Assembly<C, S, I, M, D, A>,
+  config: C,
+  observer: Observer<NoInfer<System<S, M>>, NoInfer<A>, H>,
+): Model<Observed<System<S, M>, H>, A> {
+  return observed(rememberingModel(assembly, config), observer);
+}
+
 class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged> implements Model<System<S, M>, A> {
   private readonly assembly: Assembly<C, S, I, M, D, A>;
   private readonly config: C;
@@ -45,11 +57,8 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
   private readonly own: readonly ProcessActions<A>[];
   private readonly others: readonly A[];
   private memory: Memory<S, I, M, A>;
-  private readonly moves: WeakMap<A, Move<I, M>> = new WeakMap();
-  private readonly arrivals: WeakMap<M, Arrival<A>> = new WeakMap();
   /** Interns the actions that several messages can yield, so that duplicates are identical objects. */
   private readonly common: Distinct<A, A> = new Distinct((action) => action);
-  private readonly inFlight: WeakMap<Network<M>, Arrival<A>> = new WeakMap();
 
   constructor(assembly: Assembly<C, S, I, M, D, A>, config: C) {
     this.assembly = assembly;
@@ -130,45 +139,28 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
     return { state: restarted(assembly.protocol, config, name, state), send: none() };
   };
 
-  private move(action: A): Move<I, M> {
-    let move = this.moves.get(action);
-    if (move === undefined) {
-      move = this.assembly.move(this.config, action);
-      this.moves.set(action, move);
-    }
-    return move;
-  }
+  private readonly move = kept((action: A): Move<I, M> => this.assembly.move(this.config, action));
 
-  private arrival(message: M): Arrival<A> {
-    let found = this.arrivals.get(message);
-    if (found === undefined) {
-      const all = this.assembly.deliveries?.(this.config, message) ?? none<A>();
-      const own = this.assembly
-        .processes(this.config)
-        .map((name) => ({ name, actions: all.filter((action) => isDelivery(this.move(action), name)) }))
-        .filter(({ actions }) => actions.length > 0);
-      const common = all.filter((action) => this.move(action).kind !== 'deliver').map((action) => this.common.of(action));
-      found = { own, common };
-      this.arrivals.set(message, found);
-    }
-    return found;
-  }
+  private readonly arrival = kept((message: M): Arrival<A> => {
+    const all = this.assembly.deliveries?.(this.config, message) ?? none<A>();
+    const own = this.assembly
+      .processes(this.config)
+      .map((name) => ({ name, actions: all.filter((action) => isDelivery(this.move(action), name)) }))
+      .filter(({ actions }) => actions.length > 0);
+    const common = all.filter((action) => this.move(action).kind !== 'deliver').map((action) => this.common.of(action));
+    return { own, common };
+  });
 
-  private arrivalsIn(network: Network<M>): Arrival<A> {
-    let found = this.inFlight.get(network);
-    if (found === undefined) {
-      const own: ProcessActions<A>[] = [];
-      const common: A[] = [];
-      for (const message of network) {
-        const arrival = this.arrival(message);
-        for (const actions of arrival.own) own.push(actions);
-        for (const action of arrival.common) if (!common.includes(action)) common.push(action);
-      }
-      found = { own, common };
-      this.inFlight.set(network, found);
+  private readonly arrivalsIn = kept((network: Network<M>): Arrival<A> => {
+    const own: ProcessActions<A>[] = [];
+    const common: A[] = [];
+    for (const message of network) {
+      const arrival = this.arrival(message);
+      for (const actions of arrival.own) own.push(actions);
+      for (const action of arrival.common) if (!common.includes(action)) common.push(action);
     }
-    return found;
-  }
+    return { own, common };
+  });
 }
 
 function isDelivery<I, M>(move: Move<I, M>, name: string): boolean {

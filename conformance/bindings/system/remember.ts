@@ -1,16 +1,4 @@
-import {
-  assert,
-  at,
-  insert,
-  kept,
-  type Network,
-  none,
-  type Observer,
-  type Outcome,
-  type Step,
-  type System,
-  type Tagged,
-} from '../../../src/core/index.ts';
+import { assert, at, insert, type Network, none, type Outcome, type Step, type System, type Tagged } from '../../../src/core/index.ts';
 import { Distinct, HASH_MASK, scrambled } from './distinct.ts';
 
 /**
@@ -240,46 +228,4 @@ function isSame(
   source: object | undefined,
 ): boolean {
   return done.input === input || (source !== undefined && done.source === source);
-}
-
-/** An event of process i. */
-type Event = Tagged & { readonly i: string };
-
-/**
- * Memoizes `f` by the identity of the process state and the event, so `f` must be pure. This works well with `rememberingModel`,
- * which interns process states.
- */
-export function perEvent<S extends object, E extends Event, V extends object>(f: (process: S, event: E) => V): (process: S, event: E) => V {
-  const known = kept((_: S) => new Map<E, V>());
-  return (process, event) => {
-    const answers = known(process);
-    let answer = answers.get(event);
-    if (answer === undefined) {
-      answer = f(process, event);
-      answers.set(event, answer);
-    }
-    return answer;
-  };
-}
-
-/**
- * Caches an observer's results by process state, event and history. The observer sees only the event's own process, so nothing else
- * can affect its result.
- */
-export function rememberingObserver<S extends object, M, E extends Event, H>(
-  observer: Observer<System<S, M>, E, H>,
-): Observer<System<S, M>, E, H> {
-  const known = perEvent<S, E, Map<H, H | undefined>>(() => new Map());
-  const alone = ({ processes }: System<S, M>, i: string): System<S, M> => ({ processes: { [i]: at(processes, i) }, network: none() });
-  return {
-    init: () => observer.init(),
-    next: (history, before, event, after) => {
-      const answers = known(at(before.processes, event.i), event);
-      const answer = answers.get(history);
-      if (answer !== undefined || answers.has(history)) return answer;
-      const fresh = observer.next(history, alone(before, event.i), event, alone(after, event.i));
-      answers.set(history, fresh);
-      return fresh;
-    },
-  };
 }

@@ -1,10 +1,12 @@
 /** Computes which features and settings the default models of `conform` turn on, from the constants that the bindings give to the code. */
+
 import { dirname, join } from 'node:path';
 import { constantValue } from '../../../conformance/checker/index.ts';
 import { type AnyBinding, isDefault, titleOf } from '../../../conformance/runner/compare/binding.ts';
 import { type Plain, toPlain } from '../../../conformance/runner/compare/tla.ts';
 import { packageRoot } from '../../../conformance/runner/project/folder.ts';
 import { loadSpec } from '../../../conformance/runner/project/spec-files.ts';
+import { asGiven } from '../../../src/core/assert.ts';
 import { ownSettingsOf, type ServerSetting } from './own-settings.ts';
 
 /** A binding, and the function with which it builds the code's settings `C`. */
@@ -85,7 +87,7 @@ function kindOf(value: unknown): 'off' | 'one' | 'on' {
 
 function unexercised<S>({ fields, servers }: Settings<S>, models: readonly Loaded<S>[]): readonly string[] {
   const compared = Object.entries(fields).flatMap(([field, rule]) => (rule === true ? [field] : []));
-  const kind = (config: S, field: string): string => kindOf(Reflect.get(Object(config), field));
+  const kind = (config: S, field: string): string => kindOf(asGiven<Readonly<Record<string, unknown>>>(config)[field]);
   const unused = compared.filter((field) => models.every(({ config }) => kind(config, field) === 'off'));
   const unmatched = Object.entries(servers).flatMap(([title, server]) => {
     const [nearest] = models

@@ -2,8 +2,7 @@
 import { multiPaxosBinding, multiPaxosConfig } from '../../../conformance/bindings/multi-paxos/binding.ts';
 import { extendedConfig, multiPaxosExtendedBinding } from '../../../conformance/bindings/multi-paxos/extended.ts';
 import { multiPaxosExtendedStepBinding } from '../../../conformance/bindings/multi-paxos/extended-step.ts';
-import { membersBinding, membersConfig } from '../../../conformance/bindings/multi-paxos/members.ts';
-import { membersStepBinding } from '../../../conformance/bindings/multi-paxos/members-step.ts';
+import { membersBinding, membersConfig, membersStepBinding } from '../../../conformance/bindings/multi-paxos/members.ts';
 import { snapshotsBinding, snapshotsConfig, snapshotsStepBinding } from '../../../conformance/bindings/multi-paxos/snapshots.ts';
 import { multiPaxosStepBinding } from '../../../conformance/bindings/multi-paxos/step.ts';
 import type { MultiPaxosConfig, MultiPaxosModelConfig } from '../../../src/multi-paxos/index.ts';

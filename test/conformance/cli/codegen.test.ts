@@ -172,8 +172,6 @@ describe('lockstep codegen --engine apalache', () => {
 describe('the generated files of this repository', () => {
   it('the generated Paxos types contain the command that regenerates them', () => {
     const path = fileURLToPath(new URL('../../../conformance/bindings/paxos/generated.ts', import.meta.url));
-    expect(readFileSync(path, 'utf8')).toContain(
-      'lockstep codegen spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg --out conformance/bindings/paxos/generated.ts\n',
-    );
+    expect(readFileSync(path, 'utf8')).toContain('`npm run codegen` from spec/paxos/MCPaxos.tla');
   });
 });
