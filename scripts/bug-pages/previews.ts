@@ -31,7 +31,7 @@ export async function staticTab(browser: Browser, deviceScaleFactor = 1): Promis
   return tab;
 }
 
-const CLUTTER = '.toolbar, .player, .panels, .why, .cause, .bug > :not(h2), .failure > .quiet, .messages, .stage > footer';
+const CLUTTER = '.toolbar, .player, .panels, .why, .cause, .bug > :not(h2), .failure > .quiet, .arrows, .stage > footer';
 
 /** Removes everything from the open page except the title, the headline and the servers. */
 export async function crop(tab: Page, { hasTitle }: Preview): Promise<void> {

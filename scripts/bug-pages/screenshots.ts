@@ -12,8 +12,7 @@ const SCALES: readonly number[] = [1.5, 1.25, 1];
 
 const STYLE = `
   body, .explorer, main { background: var(--paper) !important; }
-  .explorer { height: auto !important; min-height: 0 !important; }
-  .stage { max-height: none !important; }
+  .stage { border: 0; }
   .story.bug { display: block; }
   .story.bug h2 { font-size: 1.2rem; }
 `;

@@ -1,5 +1,5 @@
 /** A story runs a protocol's code with or without one of its rules. These are its results, and its URL. */
-import type { Library, Path, Subject } from './types.ts';
+import type { Library, MarkedEntry, Path, Subject } from './types.ts';
 
 export interface StoryLibrary extends Library {
   readonly stories: readonly AboutStory[];
@@ -54,13 +54,15 @@ export interface Column {
   readonly name: string;
   readonly role: string;
   readonly leads: boolean;
+  /** Whether it has a part in a failure, or else took the last step. */
+  readonly mark?: 'involved' | 'acted' | undefined;
   /** The process that it pulls from. */
   readonly source?: string | undefined;
 }
 
 export interface Row {
   readonly label: string;
-  readonly kind: 'number' | 'entry';
+  readonly kind: 'number' | 'entry' | 'text';
   readonly cells: readonly (Cell | undefined)[];
 }
 
@@ -69,7 +71,7 @@ export interface Cell {
   /** The term or ballot, which gives the colour. */
   readonly term?: number | undefined;
   readonly note?: string | undefined;
-  readonly mark?: 'decided' | 'lost' | 'wrong' | undefined;
+  readonly mark?: 'decided' | 'wrong' | MarkedEntry['absent'];
 }
 
 export interface Arrow {

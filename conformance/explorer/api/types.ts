@@ -146,17 +146,13 @@ export interface Failure {
   /** A few words on each server's part in the failure, such as "does not have the committed entry". */
   readonly notes?: readonly Note[];
   readonly entries?: readonly MarkedEntry[];
-  /** Labels below a server's log, such as where its leader will send next. */
-  readonly pointers?: readonly { readonly server: string; readonly index: number; readonly text: string }[];
   /** The events of a cycle, in their order. */
   readonly loop?: readonly LoopEvent[];
-  /** What the code does in the last step, and what the specification does in its place. */
-  readonly sides?: { readonly code: string; readonly spec: string };
   /** The ids of the messages that matter. If it is set, the picture folds the others away. */
   readonly messages?: readonly string[];
-  /** Replaces the scene's row of decided entries, to show two decisions for one index. */
+  /** Replaces the scene's decided entries, to show two decisions for one index. */
   readonly decided?: Decided;
-  /** An extra row with the entries that a read returned. `notes` and `entries` can name it like a server. */
+  /** An extra column with the entries that a read returned. `notes` and `entries` can name it like a server. */
   readonly answer?: ServerScene;
   /** The entries of variables that the false part reads. A key selects an entry or a member of a set, and no key means the whole variable. */
   readonly reads?: readonly { readonly variable: string; readonly keys: readonly Value[] }[];
@@ -169,16 +165,6 @@ export interface Note {
   readonly text: string;
   /** The place of this event among the failure's events, from 1. Notes on the final state have none. */
   readonly order?: number;
-  readonly support?: Support;
-}
-
-/** The members that a server counted in an election or a commit, and those of them that supported it. */
-export interface Support {
-  readonly kind: 'election' | 'commit';
-  readonly members: readonly string[];
-  readonly supporters: readonly string[];
-  /** Set if `members` leaves out arbiters, which cannot store an entry. */
-  readonly withoutArbiters?: true;
 }
 
 export interface LoopEvent {
@@ -245,11 +231,11 @@ export interface Scene {
   readonly messages: readonly MessageScene[];
   /** Set if servers have sync sources, so that the picture leaves room for their arrows. */
   readonly pulls?: true;
-  /** The name of the columns, and the number of the first one. Default: `index`, from 1. */
+  /** The name of a position in a log, and the number of the first one. Default: `index`, from 1. */
   readonly axis?: { readonly name: string; readonly first: number };
-  /** The voters of each column that has known ones, if they differ between columns. */
+  /** The voters of each position that has known ones, if they differ between positions. */
   readonly voters?: readonly (readonly string[])[];
-  /** The number of leading columns that are not drawn, because a real cluster's logs are too long. Default: 0. */
+  /** The number of leading positions that are not drawn, because a real cluster's logs are too long. Default: 0. */
   readonly skipped?: number;
   /** The entries that the protocol has decided, whether or not each server knows it. Undefined if the specification does not record them. */
   readonly decided?: Decided;
@@ -264,9 +250,9 @@ export interface Decided {
   readonly entries: readonly EntryScene[];
 }
 
-/** A log entry. In Paxos, it is a proposal or a vote in the column of its ballot. */
+/** A log entry. In Paxos, it is a proposal or a vote at the position of its ballot. */
 export interface EntryScene {
-  /** The column, from 1. */
+  /** The position, from 1. */
   readonly index: number;
   readonly term: number | undefined;
   readonly text: string;
@@ -286,7 +272,7 @@ export interface ServerScene {
   readonly votedFor?: string | undefined;
   /** The server that it pulls entries from. */
   readonly source?: string | undefined;
-  /** In the order of their columns. */
+  /** In the order of their positions. */
   readonly log: readonly EntryScene[];
   /** The last index that the snapshot covers. The log begins after it. Default: 0. */
   readonly snapshot?: number;
@@ -296,7 +282,7 @@ export interface ServerScene {
   /** The time that is left on its lease. Default: 0. */
   readonly lease?: number;
   /** Other variables, by their names in the specification. */
-  readonly more: readonly (readonly [name: string, text: string])[];
+  readonly more?: readonly (readonly [name: string, text: string])[];
 }
 
 export interface MessageScene {

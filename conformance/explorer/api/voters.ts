@@ -1,10 +1,10 @@
 /** Describes the voting members of a scene. */
 import type { ServerScene } from './types.ts';
 
-/** Such as `the voting members are s1, s2, s3 (a majority is 2)`. */
+/** Such as `The voting members are s1, s2, s3 (a majority is 2).` */
 export function membersText(voters: readonly string[]): string {
-  if (voters.length === 1) return `the only voting member is ${voters[0]}`;
-  return `the voting members are ${voters.join(', ')} (a majority is ${Math.floor(voters.length / 2) + 1})`;
+  if (voters.length === 1) return `The only voting member is ${voters[0]}.`;
+  return `The voting members are ${voters.join(', ')} (a majority is ${Math.floor(voters.length / 2) + 1}).`;
 }
 
 export function without(names: readonly string[], others: readonly string[]): readonly string[] {

@@ -43,7 +43,7 @@ export class Causes {
     return this.needsName(step) ? this.own.name(step) : undefined;
   }
 
-  /** @param failure undefined if the last step is the failure */
+  /** @param failure undefined if the last step is the failure. The user has not taken that step yet */
   of(steps: readonly PathStep[], failure: Failure | undefined): Cause | undefined {
     const events = this.eventsOf(steps);
     const [last, end] = [steps.at(-1), events?.at(-1)];
@@ -61,7 +61,8 @@ export class Causes {
     const objection = accounts.objection({ ...step, name: this.originalOf(step.name) });
     const omitted = objection?.misses.flatMap(({ changes }) => changes.map(({ part }) => part)) ?? [];
     const blamed = { ...wrong, reads: [...wrong.reads, ...omitted, ...(objection?.reads ?? [])] };
-    const title = `Step ${wrong.step} is the first that ${name} does not allow`;
+    const isNext = failure === undefined && wrong === end;
+    const title = `${isNext ? 'The next step' : `Step ${wrong.step}`} is the first that ${name} does not allow`;
     return {
       ...refinement,
       wrong: { step: wrong.step, label: wrong.label, title, ...reasonsOf(objection, name) },
@@ -79,7 +80,7 @@ export class Causes {
     const events = this.eventsOf(steps);
     const end = events?.at(-1);
     if (events === undefined || end === undefined) return undefined;
-    const title = `The specification allows step ${end.step}, but the code does not`;
+    const title = 'The specification allows the next step, but the code does not';
     const wrong: Refusal = { step: end.step, label: end.label, title, ...codeReasons(guards) };
     const chain = chainOf(around(events, end, [], []), events, []);
     return { wrong, abstract: undefined, mapped: [], title: 'Steps that led to it, and the step in the specification', chain };

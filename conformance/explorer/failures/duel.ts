@@ -1,8 +1,8 @@
 /** Explains a cycle of Paxos in which proposers keep outbidding each other. */
 import { listOf } from '../../support/index.ts';
-import type { EntryScene, LoopEvent, ServerScene } from '../api/types.ts';
+import type { EntryScene, Failure, LoopEvent, ServerScene } from '../api/types.ts';
 import { keysOf } from '../scenes/table.ts';
-import { type Explain, history, holds, type Moment, serverIn } from './moment.ts';
+import { history, holds, type Moment, serverIn } from './moment.ts';
 
 const isAcceptor = ({ role }: ServerScene): boolean => role === 'Acceptor';
 
@@ -27,8 +27,10 @@ function eventsOf(cycle: readonly Moment[], proposers: readonly string[]): reado
   const owners = [...proposers].sort((a, b) => first(a) - first(b));
   const ballot = (name: string): string => `ballot n${owners.lastIndexOf(name) > 0 ? `+${owners.lastIndexOf(name)}` : ''}`;
   const events = cycle.flatMap((moment): readonly LoopEvent[] => {
-    const [server, proposal, actor] = [raiser(moment), rejected(moment), moment.actor ?? ''];
+    const { actor = '' } = moment;
+    const proposal = rejected(moment);
     if (proposal !== undefined) return [{ actor, text: `proposes ${proposal.text} in ${ballot(actor)}: rejected as too low`, fails: true }];
+    const server = raiser(moment);
     if (server === undefined) return [];
     if (!isAcceptor(server)) {
       owners.push(actor);
@@ -40,7 +42,7 @@ function eventsOf(cycle: readonly Moment[], proposers: readonly string[]): reado
   return events.filter(({ text }, n) => text !== events[n - 1]?.text);
 }
 
-export const duel: Explain = (now) => {
+export function duel(now: Moment): Failure | undefined {
   if (now.scene.decided?.entries.length !== 0) return undefined;
   const path = [...history(now)];
   const length = path.findIndex((moment) => moment !== now && moment.fingerprint === now.fingerprint);
@@ -48,9 +50,13 @@ export const duel: Explain = (now) => {
   const servers = keysOf(now.variable('bal')).filter((name) => cycle.some((moment) => raiser(moment)?.name === name));
   if (servers.length < 2) return undefined;
   return {
+    property: 'Decided',
+    repeats: true,
     sentence: `No value is ever chosen: ${listOf(servers)} keep outbidding each other`,
     detail: 'Before one proposer can finish, the acceptors promise a higher ballot to another.',
     servers,
+    variables: [],
+    messages: [],
     loop: eventsOf(cycle, servers),
   };
-};
+}

@@ -1,8 +1,8 @@
 /** Tells the events that led to a failure in their order: elections, commits, restarts and changes of the members. */
 import { listOf } from '../../support/index.ts';
-import type { Support } from '../api/types.ts';
+import type { Note } from '../api/types.ts';
 import { commonVoters, without } from '../api/voters.ts';
-import { type Finding, firstOf, history, isArbiter, leads, type Moment, type Note, serverIn } from './moment.ts';
+import { type Finding, firstOf, history, leads, type Moment, serverIn } from './moment.ts';
 
 const RESTARTED = 'crashed and restarted';
 
@@ -24,18 +24,12 @@ export function stepWhere(now: Moment, isTrue: (moment: Moment) => boolean): Mom
   });
 }
 
-function membersChanged(now: Moment): boolean {
-  const voters = commonVoters(now.scene.servers)?.join();
-  return [...history(now)].some(({ scene }) => scene.servers.some((server) => server.voters?.join() !== voters));
-}
-
-/** Adds to a note the members that its server counted in the step, unless the members never change. */
-export function supported(now: Moment, { step, note }: Event, kind: Support['kind'], names: readonly string[]): Event {
-  const voters = serverIn(step?.before(), note.server)?.voters;
-  if (voters === undefined || names.length === 0 || !membersChanged(now)) return { step, note };
-  const members = voters.filter((name) => kind === 'election' || !isArbiter(now, name));
-  const support: Support = { kind, members, supporters: members.filter((name) => names.includes(name)) };
-  return { step, note: { ...note, support: members.length < voters.length ? { ...support, withoutArbiters: true } : support } };
+/** Completes a note with the voters that a server counted in a step. It is empty if the voters never change on the path. */
+export function votersThen(now: Moment, step: Moment | undefined, name: string): string {
+  const latest = commonVoters(now.scene.servers)?.join();
+  const haveChanged = [...history(now)].some(({ scene }) => scene.servers.some(({ voters }) => voters?.join() !== latest));
+  const voters = serverIn(step?.before(), name)?.voters;
+  return haveChanged && voters !== undefined ? ` (its voters then: ${voters.join(', ')})` : '';
 }
 
 const depthOf = (moment: Moment | undefined): number => (moment === undefined ? 0 : [...history(moment)].length);
@@ -76,7 +70,7 @@ export function inOrder(now: Moment, events: readonly Event[]): readonly Note[] 
 }
 
 /** Says so if the last step restarted a server of the failure, unless the notes already tell the events. */
-export function withRestart(finding: Finding, now: Moment): Finding {
+export function withRestart<F extends Finding>(now: Moment, finding: F): F {
   const { servers, notes = [] } = finding;
   const server = servers.find((name) => restarts(now, name));
   if (server === undefined || notes.some(({ order }) => order !== undefined)) return finding;

@@ -1,10 +1,10 @@
-/** Explains failures of replicated logs: committed entries that are lost, logs that conflict, and stale reads. */
+/** Explains failures of replicated logs: committed entries that are lost, and logs that conflict. */
 import { listOf } from '../../support/index.ts';
 import { captionOf } from '../api/caption.ts';
-import type { EntryScene, MarkedEntry, ServerScene } from '../api/types.ts';
+import type { EntryScene, MarkedEntry, Note, ServerScene } from '../api/types.ts';
 import { without } from '../api/voters.ts';
-import { at, numberOf } from '../scenes/table.ts';
-import { type Event, inOrder, stepWhere, supported } from './events.ts';
+import { numberOf } from '../scenes/table.ts';
+import { type Event, inOrder, stepWhere, votersThen } from './events.ts';
 import { victoryOf } from './leaders.ts';
 import {
   about,
@@ -16,19 +16,17 @@ import {
   firstOf,
   history,
   holds,
-  isArbiter,
   isSame,
   leads,
   type Moment,
   mark,
-  type Note,
   nameOf,
   ofStep,
   placeOf,
+  read,
   serverIn,
   wronglyCommitted,
 } from './moment.ts';
-import { ofServer, read } from './state.ts';
 
 export function committedOf({ scene }: Moment): readonly EntryScene[] {
   return scene.decided?.entries ?? [];
@@ -82,15 +80,16 @@ export function commitOf(now: Moment, entry: Entry): readonly Event[] {
   const age = entry.term === undefined || entry.term === server.term ? '' : ` (it was written in ${era} ${entry.term})`;
   const holders = step?.scene.servers.filter((one) => holds(one, entry)).map((one) => one.name) ?? [];
   const text = `committed the ${nameOf(now.scene, entry)} while leading ${era} ${server.term}${age}`;
-  const event = supported(now, { step, note: { server: server.name, text } }, 'commit', holders);
-  if (event.note.support !== undefined) return [event];
-  return [{ step, note: { server: server.name, text: `${text}${shortfall(now, server.voters, holders)}` } }];
+  const voters = votersThen(now, step, server.name);
+  const copies = voters === '' ? shortfall(now, server.voters, holders) : `, when it was on ${listOf(holders)}${voters}`;
+  return [{ step, note: { server: server.name, text: `${text}${copies}` } }];
 }
 
 /** Says so if too few voters had an entry at its commit. With arbiters, all the other voters are enough. */
 function shortfall(now: Moment, voters: readonly string[] | undefined, holders: readonly string[]): string {
   if (voters === undefined) return '';
-  const needed = Math.min(Math.floor(voters.length / 2) + 1, voters.filter((name) => !isArbiter(now, name)).length);
+  const storing = voters.filter((name) => !serverIn(now, name)?.role.startsWith('Arbiter'));
+  const needed = Math.min(Math.floor(voters.length / 2) + 1, storing.length);
   const others = without(holders, voters);
   const count = holders.length - others.length;
   if (count >= needed) return '';
@@ -105,25 +104,27 @@ export const leaderLacksEntry: Explain = (now) => {
     if (entry === undefined) return undefined;
     const absences = scene.servers.filter((server) => !holds(server, entry)).map((server) => absence(now, server, entry));
     const entries = absences.filter(({ server, absent }) => server === leader.name || absent === 'lost');
-    const [name, role] = [nameOf(scene, entry), leader.role.toLowerCase()];
+    const name = nameOf(scene, entry);
+    const role = leader.role.toLowerCase();
     const losers = entries.filter(({ absent }) => absent === 'lost').map(({ server }) => server);
     const commits = commitOf(now, entry);
     const committer = commits.find(({ step }) => step === now)?.note.server;
-    const lacks = losers.includes(leader.name) ? '' : `, and the ${role} ${leader.name} lacks it`;
-    const incomplete =
-      committer === undefined
-        ? `${leader.name} leads term ${leader.term} without the committed ${name}`
-        : `${committer} committed the ${name}, although ${leader.name} had won term ${leader.term} without it`;
-    return {
-      sentence: losers.length === 0 ? incomplete : `The committed ${name} is gone from ${listOf(losers)}${lacks}`,
-      detail:
-        committer === undefined
-          ? `Every later ${role} must have all committed entries, because the other servers copy its log.`
-          : `An entry may not be committed while a ${role} of a higher term than the entry lacks it, because that ${role} can overwrite it.`,
-      servers: [...(committer === undefined ? [] : [committer]), ...entries.map(({ server }) => server)],
+    const finding = {
+      sentence: `${leader.name} leads term ${leader.term} without the committed ${name}`,
+      detail: `Every later ${role} must have all committed entries, because the other servers copy its log.`,
+      servers: entries.map(({ server }) => server),
       notes: withAbsences(now, [...commits, victoryOf(now, leader.name, leader.term ?? 0)], entries),
-      entries: [...entries, ...falseCommits(now), ...(committer === undefined ? [] : [wronglyCommitted(committer, entry)])],
+      entries: [...entries, ...falseCommits(now)],
     };
+    if (committer !== undefined) {
+      finding.sentence = `${committer} committed the ${name}, although ${leader.name} had won term ${leader.term} without it`;
+      finding.detail = `An entry may not be committed while a ${role} of a higher term than the entry lacks it, because that ${role} can overwrite it.`;
+      finding.servers.unshift(committer);
+      finding.entries.push(wronglyCommitted(committer, entry));
+    }
+    if (losers.length === 0) return finding;
+    const lacks = losers.includes(leader.name) ? '' : `, and the ${role} ${leader.name} lacks it`;
+    return { ...finding, sentence: `The committed ${name} is gone from ${listOf(losers)}${lacks}` };
   });
 };
 
@@ -139,21 +140,26 @@ export const entryNotDurable: Explain = (now) => {
   const entries = lost.length > 0 ? lost : absences;
   const holders = scene.servers.filter((server) => holds(server, entry)).map(({ name }) => name);
   const left = holders.length === 0 ? 'on no server' : `only on ${listOf(holders)}`;
-  const [name, losers, commits] = [nameOf(scene, entry), listOf(lost.map(({ server }) => server)), commitOf(now, entry)];
+  const name = nameOf(scene, entry);
+  const losers = lost.map(({ server }) => server);
+  const commits = commitOf(now, entry);
+  const rule = 'A committed entry must be on a quorum of the voters, or a leader can be elected without it.';
+  const finding = {
+    sentence: `The committed ${name} is ${lost.length === 0 ? left : `gone from ${listOf(losers)}`}`,
+    detail: lost.length === 0 ? rule : `It is now ${left}. ${rule}`,
+    servers: entries.map(({ server }) => server),
+    notes: withAbsences(now, commits, entries),
+    entries: [...entries, ...falseCommits(now)],
+  };
   // The rule held before this step, so a commit in this step broke it.
   const committer = commits.find(({ step }) => step === now)?.note.server;
-  const loss = `${losers} had already lost ${lost.length === 1 ? 'its copy' : 'their copies'}`;
-  const sentence =
-    committer === undefined
-      ? `The committed ${name} is ${lost.length === 0 ? left : `gone from ${losers}`}`
-      : `${committer} committed the ${name}, although ${lost.length === 0 ? `it is ${left}` : loss}`;
-  const rule = 'A committed entry must be on a quorum of the voters, or a leader can be elected without it.';
+  if (committer === undefined) return finding;
+  const loss = `${listOf(losers)} had already lost ${lost.length === 1 ? 'its copy' : 'their copies'}`;
   return {
-    sentence,
-    detail: lost.length === 0 ? rule : `It is now ${left}. ${rule}`,
-    servers: committer === undefined ? entries.map(({ server }) => server) : [committer, ...lost.map(({ server }) => server)],
-    notes: withAbsences(now, commits, entries),
-    entries: [...entries, ...falseCommits(now), ...(committer === undefined ? [] : [wronglyCommitted(committer, entry)])],
+    ...finding,
+    sentence: `${committer} committed the ${name}, although ${lost.length === 0 ? `it is ${left}` : loss}`,
+    servers: [committer, ...losers],
+    entries: [...finding.entries, wronglyCommitted(committer, entry)],
   };
 };
 
@@ -191,7 +197,8 @@ export const wrongCommit: Explain = (now) =>
   firstOf(now.scene.decided === undefined ? [] : now.scene.servers, (server): Finding | undefined => {
     const { name, commitIndex = 0, snapshot = 0 } = server;
     for (let index = snapshot + 1; index <= commitIndex; index++) {
-      const [own, right] = [entryAt(server, index), committedOf(now).find((entry) => entry.index === index)];
+      const own = entryAt(server, index);
+      const right = committedOf(now).find((entry) => entry.index === index);
       if (own !== undefined && right !== undefined && isSame(own, right)) continue;
       const place = placeOf(now.scene, index);
       const detail = 'A server may treat an entry as committed only if a leader has committed that very entry, because it then applies it.';
@@ -213,21 +220,22 @@ function wrongCommitText({ scene }: Moment, name: string, place: string, own: En
 }
 
 /** Pull-based Raft's commit point is a term and an index, which must name an entry of the member's log. */
-export const commitPointOutsideLog: Explain = ofServer((server, now) => {
-  const { name, commitIndex: index = 0 } = server;
-  const term = numberOf(at(at(now.variable('commitPoint'), name), 'term'));
-  const own = entryAt(server, index);
-  if (index === 0 || own?.term === term) return undefined;
-  const logs = [committedOf(now), ...now.scene.servers.map(({ log }) => log)];
-  const named = logs.flat().find((entry) => entry.index === index && entry.term === term) ?? { index, term, text: '' };
-  const sentence =
-    own === undefined
-      ? `${name} treats index ${index} as committed, but has no entry there`
-      : `${name} treats its entry of term ${own.term} as committed, but the commit was for an entry of term ${term}`;
-  const detail = 'A server may only treat an entry as committed if that entry is in its own log.';
-  const note = `moved its commit index to the entry of term ${term} at index ${index}, which it does not have`;
-  return about(name, sentence, detail, note, [...(own === undefined ? [] : [wronglyCommitted(name, own)]), absence(now, server, named)]);
-});
+export const commitPointOutsideLog: Explain = (now) =>
+  firstOf(now.scene.servers, (server) => {
+    const { name, commitIndex: index = 0 } = server;
+    const term = numberOf(read(now, 'commitPoint', name, 'term'));
+    const own = entryAt(server, index);
+    if (index === 0 || own?.term === term) return undefined;
+    const logs = [committedOf(now), ...now.scene.servers.map(({ log }) => log)];
+    const named = logs.flat().find((entry) => entry.index === index && entry.term === term) ?? { index, term, text: '' };
+    const sentence =
+      own === undefined
+        ? `${name} treats index ${index} as committed, but has no entry there`
+        : `${name} treats its entry of term ${own.term} as committed, but the commit was for an entry of term ${term}`;
+    const detail = 'A server may only treat an entry as committed if that entry is in its own log.';
+    const note = `moved its commit index to the entry of term ${term} at index ${index}, which it does not have`;
+    return about(name, sentence, detail, note, [...(own === undefined ? [] : [wronglyCommitted(name, own)]), absence(now, server, named)]);
+  });
 
 export const logsConflict: Explain = ({ scene }) =>
   firstOf(scene.servers, (a) =>
@@ -273,38 +281,4 @@ export const leaderRemovedEntry: Explain = ofStep((was, is, { scene }) => {
   const sentence = `The ${role} ${is.name} ${entryAt(is, entry.index) === undefined ? 'removed' : 'overwrote'} the ${nameOf(scene, entry)} in its own log`;
   const entries = lost.map((one) => mark(is.name, one, 'lost'));
   return about(is.name, sentence, `A ${role} may only append to its log.`, `no longer has its entry of term ${entry.term}`, entries);
-});
-
-export const primaryCopiedEntry: Explain = ofStep((was, is) => {
-  const entry = leads(was) && leads(is) ? is.log.find((one) => one.term !== is.term && !holds(was, one)) : undefined;
-  if (entry === undefined) return undefined;
-  const sentence = `${is.name} leads term ${is.term}, but appended an entry of term ${entry.term}`;
-  const detail = 'A primary that accepts writes may only append entries of its own term.';
-  return about(is.name, sentence, detail, `appended the entry at index ${entry.index}`, [mark(is.name, entry)]);
-});
-
-export const commitIndexFell: Explain = ofStep(({ commitIndex: from = 0 }, { name, commitIndex: to = 0, log }, { scene }) => {
-  if (to >= from) return undefined;
-  const sentence = `${name} forgot that ${placeOf(scene, from)} is committed`;
-  return {
-    ...about(name, sentence, 'A running server must never lower its commit index.', `its commit index fell from ${from} to ${to}`),
-    pointers: [{ server: name, index: from, text: 'was committed to here' }],
-    entries: log.filter(({ index }) => to < index && index <= from).map((entry) => mark(name, entry)),
-  };
-});
-
-export const termsOutOfOrder: Explain = ofServer((server, now) => {
-  const { name, term = 0, log, snapshot = 0 } = server;
-  const ahead = log.find((entry) => leads(server) && (entry.term ?? 0) > term);
-  if (ahead !== undefined) {
-    const sentence = `${name} has an entry of term ${ahead.term}, although it is only in term ${term}`;
-    const detail = 'An entry must have the term of the leader that wrote it.';
-    return about(name, sentence, detail, `stored an entry of a term that it has not reached`, [mark(name, ahead)]);
-  }
-  const last = numberOf(read(now, 'snapshot', name, 'lastIncludedTerm'));
-  const [first] = log;
-  if (snapshot === 0 || first === undefined || (first.term ?? 0) >= last) return undefined;
-  const sentence = `${name} kept an old entry of term ${first.term} after a snapshot of term ${last}`;
-  const detail = 'Terms never decrease along a log. A server must drop the entries that conflict with a snapshot.';
-  return about(name, sentence, detail, `its snapshot ends in term ${last}, so this entry is outdated`, [mark(name, first)]);
 });

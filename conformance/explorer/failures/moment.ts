@@ -1,9 +1,7 @@
 /** What an explanation of a failure reads, and the helpers that all protocols' explanations share. */
 import { captionOf } from '../api/caption.ts';
-import type { EntryScene, Failure, MarkedEntry, Scene, ServerScene } from '../api/types.ts';
-import type { Get } from '../scenes/table.ts';
-
-export type { Note } from '../api/types.ts';
+import type { EntryScene, Failure, MarkedEntry, Scene, ServerScene, Value } from '../api/types.ts';
+import { at, type Get, numberOf, textOf } from '../scenes/table.ts';
 
 /** A state on a path, with access to the states before it. */
 export interface Moment {
@@ -20,23 +18,17 @@ export interface Moment {
 }
 
 /** The parts of a failure that come from knowing the protocol. */
-export type Finding = Pick<
-  Failure,
-  'sentence' | 'detail' | 'servers' | 'notes' | 'entries' | 'pointers' | 'loop' | 'decided' | 'answer' | 'messages'
->;
+export type Finding = Pick<Failure, 'sentence' | 'detail' | 'servers' | 'notes' | 'entries' | 'decided' | 'answer'>;
 
 /** Finds the witnesses of a violated property. It returns undefined if it finds none, and the general explanation is used instead. */
 export type Explain = (now: Moment) => Finding | undefined;
-
-/** The explanations by property. If several properties are violated, the first one here makes the headline. */
-export type Explanations = Readonly<Record<string, Explain>>;
 
 /** An entry without its status. */
 export type Entry = Pick<EntryScene, 'index' | 'term' | 'text'>;
 
 /** Yields the state itself, and then each earlier state. */
 export function* history(now: Moment): Generator<Moment> {
-  for (let at: Moment | undefined = now; at !== undefined; at = at.before()) yield at;
+  for (let moment: Moment | undefined = now; moment !== undefined; moment = moment.before()) yield moment;
 }
 
 /** Returns the first result that is not undefined. */
@@ -57,16 +49,20 @@ export function ofStep(explain: (was: ServerScene, is: ServerScene, now: Moment)
     });
 }
 
+/** Such as `snapshot[s1].machine`, for the keys `s1` and `machine`. */
+export function read(moment: Moment | undefined, variable: string, ...keys: readonly string[]): Value | undefined {
+  return keys.reduce<Value | undefined>(at, moment?.variable(variable));
+}
+
+export const field = (record: Value, name: string): string => textOf(at(record, name));
+export const count = (record: Value, name: string): number => numberOf(at(record, name));
+
 export function serverIn(moment: Moment | undefined, name: string): ServerScene | undefined {
   return moment?.scene.servers.find((server) => server.name === name);
 }
 
 export function leads({ role }: ServerScene): boolean {
   return role === 'Leader' || role === 'Primary';
-}
-
-export function isArbiter(moment: Moment, name: string): boolean {
-  return serverIn(moment, name)?.role.startsWith('Arbiter') === true;
 }
 
 /** Compares two entries. A decided value of MultiPaxos has no ballot, and matches a vote of any ballot. */
@@ -117,6 +113,6 @@ export function contrast({ era }: Scene, a: Entry, b: Entry): readonly [string, 
 }
 
 /** A finding about one server. @param entries the entries to mark in the picture */
-export function about(server: string, sentence: string, detail: string, note: string, entries?: readonly MarkedEntry[]): Finding {
-  return { sentence, detail, servers: [server], notes: [{ server, text: note }], ...(entries && { entries }) };
+export function about(server: string, sentence: string, detail: string, note: string, entries: readonly MarkedEntry[]): Finding {
+  return { sentence, detail, servers: [server], notes: [{ server, text: note }], entries };
 }

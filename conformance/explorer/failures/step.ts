@@ -1,7 +1,7 @@
 /** Describes what the last step did to the server that took it, for failures that have no explanation of their own. */
 import { listOf } from '../../support/index.ts';
 import type { MarkedEntry, MessageScene, ServerScene } from '../api/types.ts';
-import { type Explain, holds, leads, type Moment, mark, nameOf, serverIn, wronglyCommitted } from './moment.ts';
+import { holds, leads, type Moment, mark, nameOf, serverIn, wronglyCommitted } from './moment.ts';
 
 interface Effect {
   /** Completes "lets s1", such as `commit the entry v1`. */
@@ -58,17 +58,4 @@ export function effectsOf(now: Moment): readonly Effect[] {
     ...added.slice(-1).map((entry) => effect('store', 'stored', `the ${nameOf(scene, entry)}`, added)),
     ...(receivers.length > 0 ? [effect('send', 'sent', `a message to ${listOf(receivers)}`)] : []),
   ];
-}
-
-/** Splits a name in camel case into words in lower case. */
-export function wordsOf(name: string): string {
-  return name.replace(/(?<=[a-z\d])(?=[A-Z])/g, ' ').toLowerCase();
-}
-
-/** Also draws the messages that the last step sent, for a failure that consists in sending them. */
-export function withSent(explain: Explain): Explain {
-  return (now) => {
-    const finding = explain(now);
-    return finding && { ...finding, messages: sentIn(now).map(({ id }) => id) };
-  };
 }

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useCallback, useMemo, useState } from 'preact/hooks';
 import type { BugPage } from '../api/bug-page.ts';
 import type { Link } from '../api/link.ts';
+import { positionsIn } from '../api/board.ts';
 import { pathTo } from '../api/path.ts';
 import type { About, Library, Path, Rule, Session, Step, Tour, View } from '../api/types.ts';
 import { sharedFragment, useAddress } from './address.ts';
@@ -17,7 +18,7 @@ import { Search } from './search.tsx';
 import { type Share, useShare } from './share.tsx';
 import { type Explained, Source } from './source.tsx';
 import { SpaceTime } from './space-time.tsx';
-import { columnsOf, Stage } from './stage.tsx';
+import { Stage } from './stage.tsx';
 import { Steps } from './steps.tsx';
 import { Toolbar } from './toolbar.tsx';
 import { isOnTour, TourBanner } from './tour.tsx';
@@ -207,7 +208,7 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
   const rule = isTold && isDecisive ? story?.cure.rule : undefined;
   const messages = carried(views, trail);
   const gone = new Set(messages.filter(({ copies }) => copies === 0).map(({ message }) => message.id));
-  const columns = useMemo(() => columnsOf([...views, view]), [views, view]);
+  const positions = useMemo(() => positionsIn([...views, view]), [views, view]);
   return (
     <div class="explorer" data-told={isTold && !all}>
       <Toolbar library={library} about={about} seed={control.seed} share={share} onSeed={control.setSeed} onCommand={control.run} />
@@ -224,7 +225,7 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
           <Stage
             view={view}
             scene={view.scene}
-            columns={columns}
+            positions={positions}
             messages={messages}
             actor={views[trail.at - 1]?.steps[trail.path.steps[trail.at - 1] ?? -1]?.server}
             onTake={travel.take}

@@ -13,10 +13,11 @@ interface Props {
   readonly isBuiltIn: boolean;
 }
 
-export function Headline({ view: { failure, scene }, cause, isBuiltIn }: Props): JSX.Element | null {
+export function Headline({ view: { failure, scene, path }, cause, isBuiltIn }: Props): JSX.Element | null {
   if (failure === undefined) return null;
-  const { property, diverges, repeats, sentence, detail, excerpt, sides } = failure;
+  const { property, diverges, repeats, sentence, detail, excerpt } = failure;
   const blamed = cause?.wrong ?? cause?.abstract;
+  const when = blamed !== undefined && blamed.step <= path.steps.length ? `step ${blamed.step}` : 'the next step';
   const source = excerpt && <SourceExcerpt excerpt={excerpt} />;
   return (
     <section class="failure" aria-label="What went wrong" data-long={sentence.length > 64}>
@@ -24,18 +25,6 @@ export function Headline({ view: { failure, scene }, cause, isBuiltIn }: Props):
       <h2 aria-live="polite">
         <Phrase text={sentence} />
       </h2>
-      {sides !== undefined && (
-        <dl class="sides">
-          <div data-wrong="true">
-            <dt>The code</dt>
-            <dd>{sides.code}</dd>
-          </div>
-          <div>
-            <dt>The specification</dt>
-            <dd>{sides.spec}</dd>
-          </div>
-        </dl>
-      )}
       {detail !== undefined && (
         <p>
           <Phrase text={detail} />
@@ -43,8 +32,7 @@ export function Headline({ view: { failure, scene }, cause, isBuiltIn }: Props):
       )}
       {blamed !== undefined && (
         <div class="cause">
-          <b>{blamed === cause?.wrong ? `Likely cause, in step ${blamed.step}:` : 'Nearest abstract action:'}</b> {blamed.label}{' '}
-          {blamed.summary}.
+          <b>{blamed === cause?.wrong ? `Likely cause, in ${when}:` : 'Nearest abstract action:'}</b> {blamed.label} {blamed.summary}.
         </div>
       )}
       {diverges !== true && repeats !== true && !`${sentence} ${detail}`.includes(property) && <p class="quiet">{property} is violated</p>}

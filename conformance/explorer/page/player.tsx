@@ -1,12 +1,12 @@
 /** Plays a path, and draws its timeline with the terms, elections, commits, restarts and violations. */
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { isLeader } from '../api/board.ts';
 import { violatedIn } from '../api/path.ts';
 import type { Chapter, Recording, Step, View } from '../api/types.ts';
-import { termClass } from './entries.tsx';
+import { termClass } from './board.tsx';
 import type { Command } from './keys.tsx';
 import { Icon } from './parts.tsx';
-import { isLeader } from './stage.tsx';
 import { firstCaptioned } from './tour.tsx';
 import type { Travel } from './trail.ts';
 

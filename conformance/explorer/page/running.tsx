@@ -1,9 +1,10 @@
 /** A cluster at work, as a picture that moves: for the start page. */
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { pathTo } from '../api/path.ts';
+import { positionsIn } from '../api/board.ts';
+import { labelOf, pathTo } from '../api/path.ts';
 import type { Library, View } from '../api/types.ts';
-import { columnsOf, Stage } from './stage.tsx';
+import { Stage } from './stage.tsx';
 import { carried, START } from './trail.ts';
 
 /** Milliseconds for a step, and for the last state before it begins anew. */
@@ -41,7 +42,7 @@ export function Running({ library }: { readonly library: Library }): JSX.Element
     const timer = setTimeout(() => setAt(at === last ? 0 : at + 1), at === last ? REST : STEP);
     return () => clearTimeout(timer);
   }, [isReady, at, last]);
-  const columns = useMemo(() => columnsOf(views), [views]);
+  const positions = useMemo(() => positionsIn(views), [views]);
   const view = views[at];
   const step = views[at - 1]?.steps[path.steps[at - 1] ?? -1];
   return (
@@ -51,7 +52,7 @@ export function Running({ library }: { readonly library: Library }): JSX.Element
           <Stage
             view={view}
             scene={view.scene}
-            columns={columns}
+            positions={positions}
             messages={carried(views, { ...START, path, at })}
             actor={step?.server}
             onTake={nothing}
@@ -60,9 +61,7 @@ export function Running({ library }: { readonly library: Library }): JSX.Element
         </div>
       )}
       <figcaption>
-        <code>
-          {view === undefined ? 'Starting three servers…' : step === undefined ? ' ' : `${step.action}(${step.parameters.join(', ')})`}
-        </code>
+        <code>{view === undefined ? 'Starting three servers…' : step && labelOf(step)}</code>
       </figcaption>
     </figure>
   );

@@ -5,7 +5,7 @@ import { messageOf } from '../../support/index.ts';
 import { formatLink, joinNames } from '../api/link.ts';
 import { type AboutStory, type Frame, formatStoryLink, type StoryLibrary, type StoryPlace, type StoryRun } from '../api/story.ts';
 import { useFragment } from './address.ts';
-import { BoardPicture, Token } from './board.tsx';
+import { Announced, BoardPicture } from './board.tsx';
 import { type Command, useKeys } from './keys.tsx';
 import { Icon } from './parts.tsx';
 
@@ -44,7 +44,6 @@ function Card({ run: { protocol, frames, guarantee, property }, place: { at } }:
   const frame = frames[at];
   if (frame === undefined) return null;
   const { caption, board, arrows, holds } = frame;
-  const { label, cells } = board.announced;
   const hasSources = frames.some((one) => one.board.columns.some(({ source }) => source !== undefined));
   const mostArrows = Math.max(...frames.map((one) => one.arrows.length));
   return (
@@ -54,9 +53,7 @@ function Card({ run: { protocol, frames, guarantee, property }, place: { at } }:
       </p>
       <BoardPicture board={board} before={frames[at - 1]?.board} arrows={arrows} hasSources={hasSources} />
       <div class="outcome" role="status">
-        <p class="announced">
-          {label}: {cells.length === 0 ? 'nothing' : cells.map((cell) => <Token key={`${cell.text} ${cell.term}`} cell={cell} />)}
-        </p>
+        <Announced {...board.announced} />
         <p class="guarantee" title={`${property} in the specification`}>
           {guarantee}: <strong>{holds ? 'holds' : 'broken'}</strong>
         </p>

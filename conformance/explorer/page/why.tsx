@@ -61,13 +61,18 @@ function Mapped({ mapped }: Pick<Cause, 'mapped'>): JSX.Element {
   );
 }
 
+/** A step without `onSeek` has not been taken, so it has no number on the path. */
 function Row({ row, onSeek }: { readonly row: ChainStep; readonly onSeek: (() => void) | undefined }): JSX.Element {
   const { step, label, isWrong, inputs, guards, changes } = row;
   return (
     <li data-wrong={isWrong}>
-      <button type="button" aria-label={`Go to step ${step}`} disabled={onSeek === undefined} onClick={onSeek}>
-        {step}
-      </button>
+      {onSeek === undefined ? (
+        <i>next</i>
+      ) : (
+        <button type="button" aria-label={`Go to step ${step}`} onClick={onSeek}>
+          {step}
+        </button>
+      )}
       <p>
         <b>{label}</b> {isWrong && <strong>wrong step</strong>}
         {inputs.length > 0 && ` ← ${inputs.join(', ')}`}

@@ -18,19 +18,23 @@ function committedLog(committed: Value, initial?: Value): Pick<Scene, 'decided'>
   return { decided: { title: 'Committed', entries: withChanges(entries, values, initial) } };
 }
 
+const isJoint = (config: Value | undefined): boolean => itemsOf(at(config, 'outgoing')).length > 0;
+
 /** Says which voters each membership change adds or removes. @param first the voters before these entries */
 function withChanges(entries: readonly EntryScene[], values: readonly Value[], first: Value | undefined): readonly EntryScene[] {
-  let [voters, wasJoint] = [namesOf(first), false];
+  let previous: Value | undefined;
   return entries.map((entry, n) => {
     const config = at(values[n], 'config');
     if (config === undefined) return entry;
-    const [was, is, isEnd] = [voters, namesOf(at(config, 'voters')), wasJoint];
-    [voters, wasJoint] = [is, itemsOf(at(config, 'outgoing')).length > 0];
+    const was = namesOf(at(previous, 'voters') ?? first);
+    const is = namesOf(at(config, 'voters'));
+    const isEnd = isJoint(previous) && !isJoint(config);
+    previous = config;
     const parts = told(['add', without(is, was).join(', ')], ['remove', without(was, is).join(', ')]);
     const change = parts.map((words) => words.join(' ')).join(', ');
-    if (isEnd && !wasJoint && change === '') return { ...entry, change: 'finish the change' };
+    if (isEnd && change === '') return { ...entry, change: 'finish the change' };
     if (was.length === 0 || change === '') return entry;
-    return { ...entry, change: wasJoint ? `begin to ${change}` : change };
+    return { ...entry, change: isJoint(config) ? `begin to ${change}` : change };
   });
 }
 
@@ -63,7 +67,7 @@ function raftVoters(s: Get<RaftVariable>, initial: Value, i: string, isAppliedOn
   const applied = numberOf(at(s('lastApplied'), i)) - numberOf(at(snapshot, 'lastIncludedIndex'));
   const log = itemsOf(at(s('log'), i)).slice(0, isAppliedOnly ? applied : undefined);
   const config = [snapshot, ...log].flatMap((holder) => at(holder, 'config') ?? []).at(-1);
-  return itemsOf(at(config, 'outgoing')).length > 0 ? undefined : votersIn(at(config, 'voters') ?? initial);
+  return isJoint(config) ? undefined : votersIn(at(config, 'voters') ?? initial);
 }
 
 const isApplyTime = (c: Get<'NewConfigs'>): boolean => itemsOf(c('NewConfigs')).length > 0;
@@ -89,12 +93,9 @@ const raftScene: SceneTable<RaftVariable | 'lease', 'InitVoters' | 'Quorum' | 'N
 };
 
 function raftServer(s: Get<RaftVariable>, i: string, initial: Value): ServerScene {
-  const role = textOf(at(s('state'), i));
   const snapshot = at(s('snapshot'), i);
   const base = numberOf(at(snapshot, 'lastIncludedIndex'));
   const commitIndex = numberOf(at(s('commitIndex'), i));
-  const leads = role === 'Leader';
-  const reading = at(s('reading'), i);
   // The most abstract specifications have only the history of commits.
   const decided = at(s('commitIndex'), i) === undefined ? (committedLog(s('committed')).decided?.entries ?? []) : [];
   const log = itemsOf(at(s('log'), i))
@@ -102,21 +103,12 @@ function raftServer(s: Get<RaftVariable>, i: string, initial: Value): ServerScen
     .map((entry, n) => (decided[n]?.term === entry.term && decided[n]?.text === entry.text ? { ...entry, committed: true } : entry));
   return {
     name: i,
-    role,
+    role: textOf(at(s('state'), i)),
     term: numberOf(at(s('currentTerm'), i)),
     votedFor: unless('Nil', at(s('votedFor'), i)),
     log: withChanges(log, itemsOf(at(s('log'), i)), at(at(snapshot, 'config'), 'voters') ?? initial),
     snapshot: base,
     commitIndex,
-    more: told(
-      ['leaderId', leads ? undefined : unless('Nil', at(s('leaderId'), i))],
-      ['votesGranted', textOf(at(s('votesGranted'), i))],
-      ['nextIndex', leads ? textOf(at(s('nextIndex'), i)) : undefined],
-      ['matchIndex', leads ? textOf(at(s('matchIndex'), i)) : undefined],
-      ['transferee', unless('Nil', at(s('transferee'), i))],
-      ['reading', itemsOf(at(reading, 'queue')).length + itemsOf(at(reading, 'batch')).length === 0 ? undefined : textOf(reading)],
-      ['machine', textOf(at(s('machine'), i))],
-    ),
   };
 }
 
@@ -138,22 +130,15 @@ const pullRaftScene: SceneTable<PullRaftVariable, 'Voter'> = {
 };
 
 function pullRaftServer(s: Get<PullRaftVariable>, i: string): ServerScene {
-  const role = textOf(at(s('state'), i));
   const commitIndex = numberOf(at(at(s('commitPoint'), i), 'index'));
-  const rollbacks = textOf(at(s('rollbackId'), i));
   return {
     name: i,
-    role,
+    role: textOf(at(s('state'), i)),
     term: numberOf(at(s('currentTerm'), i)),
     votedFor: unless('Nil', at(s('votedFor'), i)),
     log: itemsOf(at(s('log'), i)).map((entry, n) => entryOf(entry, n + 1, n + 1 <= commitIndex)),
     commitIndex,
     source: unless('Nil', at(s('syncSource'), i)),
-    more: told(
-      ['votesGranted', textOf(at(s('votesGranted'), i))],
-      ['lastPosition', role === 'Primary' ? textOf(at(s('lastPosition'), i)) : undefined],
-      ['rollbackId', rollbacks === '0' ? undefined : rollbacks],
-    ),
   };
 }
 
@@ -217,7 +202,6 @@ function clientServer(s: Get<ClientVariable>, i: string): ServerScene {
     role,
     log: entries(s, applied),
     commitIndex: applied,
-    more: told(['machine', textOf(at(s('machine'), i))]),
   };
 }
 
@@ -231,31 +215,17 @@ function entries(s: Get<ClientVariable>, count: number): ServerScene['log'] {
     });
 }
 
-/** PullRaftInitialSync.tla: pull-based Raft, and how much of each log is in a snapshot. */
-const initialSyncScene: SceneTable<PullRaftVariable | 'base', 'Voter'> = {
-  ...pullRaftScene,
-  servers: (s, c) =>
-    pullRaftScene.servers(s, c).map((member) => ({
-      ...member,
-      more: [...told(['in the snapshot', textOf(at(s('base'), member.name))]), ...member.more],
-    })),
-};
+function versionOf(config: Value | undefined): ReturnType<typeof told> {
+  return told(['member list', `version ${textOf(at(config, 'version'))} of term ${textOf(at(config, 'term'))}`]);
+}
 
 /** Draws PullRaftReconfig.tla, with each member's view of the configuration. */
-const membersScene: SceneTable<PullRaftVariable | 'base' | 'config' | 'heldBy', 'Voter'> = {
+const membersScene: SceneTable<PullRaftVariable | 'config', 'Voter'> = {
   ...pullRaftScene,
   servers: (s) =>
     keysOf(s('currentTerm')).map((i) => {
-      const member = pullRaftServer(s, i);
       const config = at(s('config'), i);
-      const known = told(
-        ['voters', textOf(at(config, 'voters'))],
-        ['learners', textOf(at(config, 'learners'))],
-        ['version', textOf(at(config, 'version'))],
-        ['of term', textOf(at(config, 'term'))],
-        ['held by', member.role === 'Primary' ? textOf(at(s('heldBy'), i)) : undefined],
-      );
-      return { ...member, voters: votersIn(at(config, 'voters')), more: [...known, ...member.more] };
+      return { ...pullRaftServer(s, i), voters: votersIn(at(config, 'voters')), more: versionOf(config) };
     }),
 };
 
@@ -274,7 +244,7 @@ const reconfigScene: SceneTable<ReconfigVariable> = {
         term: numberOf(at(s('currentTerm'), i)),
         log: itemsOf(at(s('log'), i)).map((entry, k) => entryOf(entry, k + 1, isCommitted(textOf(entry), k))),
         voters: votersIn(at(config, 'members')),
-        more: told(['membership', `version ${textOf(at(config, 'version'))} of term ${textOf(at(config, 'term'))}`]),
+        more: versionOf(config),
       };
     }),
   overview: (s) => {
@@ -298,7 +268,7 @@ const arbitersScene: SceneTable<ReconfigVariable | 'candidates', 'Arbiter'> = {
     reconfigScene.servers(s, c).map((server) => {
       const candidates = told(['may run for election', textOf(at(s('candidates'), server.name))]);
       const role = namesOf(c('Arbiter')).includes(server.name) ? 'Arbiter (no data)' : server.role;
-      return { ...server, role, more: [...server.more, ...candidates] };
+      return { ...server, role, more: [...(server.more ?? []), ...candidates] };
     }),
 };
 
@@ -355,10 +325,12 @@ function partsOf(fields: Variables, names: readonly string[]): Parts {
 
 function processOf(fields: Variables, parts: Parts, name: string): ServerScene {
   const of = (part: keyof Parts): Value | undefined => at(parts[part]?.value, name);
-  const [term, commit] = [of('term'), of('commitIndex')];
+  const term = of('term');
+  const commit = of('commitIndex');
   const base = lastOfSnapshot(of('snapshot')) ?? 0;
   const commitIndex = commit && numberOf(commit);
-  const known = Object.values(parts);
+  // A replicated log has too many other variables to draw.
+  const others = commit === undefined ? fields.filter((field) => !Object.values(parts).includes(field)) : [];
   return {
     name,
     role: textOf(of('role')),
@@ -368,7 +340,7 @@ function processOf(fields: Variables, parts: Parts, name: string): ServerScene {
     log: itemsOf(of('log')).map((entry, n) => ({ ...anyEntry(entry), index: base + n + 1, committed: base + n + 1 <= (commitIndex ?? 0) })),
     snapshot: base,
     commitIndex,
-    more: fields.filter((field) => !known.includes(field)).map((field) => [field.name, textOf(at(field.value, name))] as const),
+    more: others.map((field) => [field.name, textOf(at(field.value, name))] as const),
   };
 }
 
@@ -420,7 +392,7 @@ const PICTURES: Readonly<Record<string, Picture>> = {
   'raft/lease': picture(raftScene),
   'raft/extended': picture(raftScene),
   'pull-raft': picture(pullRaftScene),
-  'pull-raft/initial-sync': picture(initialSyncScene),
+  'pull-raft/initial-sync': picture(pullRaftScene),
   'pull-raft/members': picture(membersScene),
   'pull-raft/reconfig': picture(reconfigScene),
   'pull-raft/arbiters': picture(arbitersScene),

@@ -25,12 +25,12 @@ export function paxosVotes(s: Get<PaxosVariable>): readonly Vote[] {
   return [...sent, ...stored.filter((vote) => !sent.some((other) => other.by === vote.by && agree(vote, other)))];
 }
 
-export function paxosProposals(s: Get<PaxosVariable>, c: Get<PaxosConstant>): readonly Vote[] {
+function paxosProposals(s: Get<PaxosVariable>, c: Get<PaxosConstant>): readonly Vote[] {
   return ofType(s, '2a').map((m) => voteIn(m, textOf(at(c('Owner'), textOf(at(m, 'bal'))))));
 }
 
 /** Whether two votes are for the same value in the same ballot. */
-export function agree(a: Vote, b: Vote): boolean {
+function agree(a: Vote, b: Vote): boolean {
   return a.ballot === b.ballot && a.value === b.value;
 }
 
@@ -60,16 +60,18 @@ function firstBallot(c: Get<PaxosConstant>): number {
   return Math.min(...itemsOf(c('Ballot')).map(numberOf));
 }
 
-/** A vote in the column of its ballot. */
+/** A vote in the row of its ballot. */
 export function paxosEntry(c: Get<PaxosConstant>, { ballot, value }: Vote): Pick<EntryScene, 'index' | 'term' | 'text'> {
   return { index: ballot - firstBallot(c) + 1, term: ballot, text: value };
 }
 
-/** Draws Paxos.tla with a column for each ballot, which holds its proposal and its votes. */
+/** Draws Paxos.tla with a row for each ballot, which holds its proposal and its votes. */
 export const paxosScene: SceneTable<PaxosVariable, PaxosConstant> = {
   era: 'ballot',
   servers: (s, c) => {
-    const [proposals, votes, chosen] = [paxosProposals(s, c), paxosVotes(s), paxosChoices(s, c).flat()];
+    const proposals = paxosProposals(s, c);
+    const votes = paxosVotes(s);
+    const chosen = paxosChoices(s, c).flat();
     const entries = (all: readonly Vote[], name: string, label: string): readonly EntryScene[] =>
       all
         .filter(({ by }) => by === name)
@@ -89,7 +91,7 @@ export const paxosScene: SceneTable<PaxosVariable, PaxosConstant> = {
     quorum: quorumText(c('Quorum'), keysOf(s('maxBal')).length, 'acceptors'),
     decided: {
       title: 'Chosen',
-      entries: paxosChoices(s, c).map(([vote]) => ({ ...paxosEntry(c, vote), label: 'chosen', committed: true })),
+      entries: paxosChoices(s, c).map(([vote]) => ({ ...paxosEntry(c, vote), committed: true })),
     },
   }),
   network: {
@@ -111,7 +113,7 @@ export const paxosScene: SceneTable<PaxosVariable, PaxosConstant> = {
 };
 
 function none(name: string, role: string, ballot: number | undefined): ServerScene {
-  return { name, role, term: ballot === -1 ? undefined : ballot, log: [], more: [] };
+  return { name, role, term: ballot === -1 ? undefined : ballot, log: [] };
 }
 
 function proposer(s: Get<PaxosVariable>, p: string): ServerScene {
@@ -149,7 +151,7 @@ function multiPaxosQuorum(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>
   const changes = keysOf(c('Change'))
     .filter((value) => proposed.includes(value))
     .map((value) => [value, listOf(namesOf(at(c('Change'), value)))] as const);
-  if (changes.every(([, members]) => members === listOf(first))) return { quorum: membersText(first).replace(/^t(.*)/, 'T$1.') };
+  if (changes.every(([, members]) => members === listOf(first))) return { quorum: membersText(first) };
   const delay = numberOf(c('Alpha'));
   const later = delay === 1 ? 'from the next slot on' : `but only ${delay} slots after its own`;
   return {
@@ -200,6 +202,5 @@ function replica(s: Get<MultiPaxosVariable | 'snapshot'>, i: string): ServerScen
     // A snapshot has replaced the votes of its slots.
     snapshot: slots.findLast(({ index, term, committed }) => term === 0 && (committed || index <= covered))?.index ?? 0,
     commitIndex,
-    more: told(['promised', textOf(at(s('promised'), i))], ['acks', textOf(at(s('acks'), i))]),
   };
 }

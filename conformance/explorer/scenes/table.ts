@@ -15,7 +15,7 @@ export interface SceneTable<V extends string, C extends string = never> {
   servers(s: Get<V>, c: Get<C>): readonly ServerScene[];
   /** The variable that holds the messages in flight, and how each is addressed. */
   readonly network?: { readonly variable: V; sent(message: Value, c: Get<C>): Sent };
-  /** The row of decided entries and the names of the columns, if the specification has them. */
+  /** The decided entries and the name of a position in a log, if the specification has them. */
   overview?(s: Get<V>, c: Get<C>): Pick<Scene, 'axis' | 'decided' | 'pulls' | 'quorum' | 'remark' | 'voters'>;
   /** Default: `term`. */
   readonly era?: Scene['era'];

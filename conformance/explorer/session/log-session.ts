@@ -39,7 +39,7 @@ import { predicateOf } from './search.ts';
 const LOST = 50;
 
 /** The number of log entries that the picture shows. */
-const COLUMNS = 6;
+const ENTRIES = 6;
 
 /** A message in flight, with the range of states in which it is shown. */
 interface Flight {
@@ -77,7 +77,9 @@ export class LogSession implements Session {
   private readonly model: Model;
 
   constructor({ subject, title, behaviour, picture, code, text }: OpenedLogs) {
-    [this.behaviour, this.picture, this.text] = [behaviour, picture, text];
+    this.behaviour = behaviour;
+    this.picture = picture;
+    this.text = text;
     const { specification, events, at, summary, end } = behaviour;
     this.model = specification.model;
     const actions = events.map(({ event }) => event.action);
@@ -210,10 +212,10 @@ export class LogSession implements Session {
   }
 }
 
-/** Keeps the last columns of the servers' logs. A log that ends before them keeps its last entry, which tells how far behind it is. */
+/** Keeps the last positions of the servers' logs. A log that ends before them keeps its last entry, which tells how far behind it is. */
 function withNewestEntries(scene: Scene): Scene {
   const last = Math.max(0, ...scene.servers.map(({ log, snapshot = 0 }) => log.at(-1)?.index ?? snapshot));
-  const skipped = Math.max(0, last - COLUMNS);
+  const skipped = Math.max(0, last - ENTRIES);
   const servers = scene.servers.map((server) => ({
     ...server,
     log: server.log.filter(({ index }, n) => index > skipped || n === server.log.length - 1),

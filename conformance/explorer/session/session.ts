@@ -5,13 +5,15 @@ import { differingIn, violatedIn } from '../api/path.ts';
 import type { About, Failure, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from '../api/types.ts';
 import { Causes, type PathStep } from '../causes/causes.ts';
 import type { Reference } from '../causes/reference.ts';
+import { divergenceFailure } from '../failures/divergence.ts';
+import { duel } from '../failures/duel.ts';
 import { withRule } from '../failures/fallback.ts';
+import { protocolFailure } from '../failures/index.ts';
 import type { Moment } from '../failures/moment.ts';
 import { genericScene } from '../scenes/index.ts';
 import { arrowsOf, NOTHING, type Picture } from '../scenes/table.ts';
 import { endingOf, errorFailure } from './ending.ts';
 import { explainViolation } from './explain.ts';
-import { cycleFailure, divergenceFailure, protocolFailure } from './failure.ts';
 import { constantOf, handledMessages, isWithin, loadState, type Machine, type Move, SpecGuards, type State, treeOf } from './machine.ts';
 import { forbiddenBy, ruleOf } from './rules.ts';
 import { type ModelFiles, predicateOf, recordedWay, search } from './search.ts';
@@ -227,7 +229,7 @@ export class OpenSession<T extends State> implements Session {
     const protocol = subject.kind === 'model' ? subject.protocol : '';
     const now = this.moment(known);
     const [first] = violated;
-    if (first === undefined) return this.divergence(known, scene) ?? cycleFailure(protocol, now);
+    if (first === undefined) return this.divergence(known, scene) ?? (protocol === 'paxos' ? duel(now) : undefined);
     const found = protocolFailure(protocol, violated, now);
     const general = explainViolation(this.model, found?.property ?? first, known, scene);
     // The protocol's sentence replaces the general one and its excerpt, but the same variables are highlighted.

@@ -1,4 +1,5 @@
 /** The steps and pictures that the stories of Raft and pull-based Raft share. */
+import { columnOf, termRow } from '../api/board.ts';
 import type { Arrow, Board, Cell, Row } from '../api/story.ts';
 import type { EntryScene, MessageScene, ServerScene } from '../api/types.ts';
 import { fieldOf, type Run, type Script } from './script.ts';
@@ -37,7 +38,7 @@ export async function replicate(run: Run, leader: string, follower: string): Pro
   run.show('AppendEntriesRequest', leader, follower);
 }
 
-function textOf(message: MessageScene, term: number): string {
+function arrowText(message: MessageScene, term: number): string {
   const values = fieldOf(message, 'entries').match(/\bv\d/g)?.join(', ') ?? 'no-op';
   const last = fieldOf(message, 'lastLogTerm');
   const texts: Readonly<Record<string, string>> = {
@@ -53,7 +54,7 @@ function textOf(message: MessageScene, term: number): string {
 
 function arrow(message: MessageScene): Arrow {
   const term = Number(fieldOf(message, 'term'));
-  return { from: message.from, to: message.to, text: textOf(message, term), term: term || undefined };
+  return { from: message.from, to: message.to, text: arrowText(message, term), term: term || undefined };
 }
 
 const isSame = (a: EntryScene, b: EntryScene): boolean => a.index === b.index && a.term === b.term;
@@ -88,15 +89,10 @@ function cellOf(run: Run, { name, log }: ServerScene, n: number): Cell | undefin
 export function logPicture(...labels: readonly string[]): Pick<Script, 'draw' | 'arrow'> {
   const draw = (run: Run): Board => {
     const servers = run.now.scene?.servers ?? [];
-    const latest = Math.max(...servers.map(({ term = 0 }) => term));
     return {
-      columns: servers.map(({ name, role, term, source }) => {
-        const isLeader = /Leader|Primary/.test(role);
-        const word = role === 'Secondary' ? 'follower' : role.toLowerCase();
-        return { name, role: isLeader && term !== latest ? `old ${word}` : word, leads: isLeader && term === latest, source };
-      }),
+      columns: servers.map((server) => columnOf(server, servers)),
       rows: [
-        { label: 'term', kind: 'number', cells: servers.map(({ term }) => ({ text: String(term), term })) },
+        termRow('term', servers),
         ...labels.map((label, n): Row => ({ label, kind: 'entry', cells: servers.map((server) => cellOf(run, server, n)) })),
       ],
       announced: { label: 'Committed', cells: commitsOf(run) },

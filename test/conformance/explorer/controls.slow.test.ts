@@ -130,9 +130,10 @@ it("the explorer can step through a cluster's trace logs to the last line, even 
   await page.keyboard.press('G');
   await position(page).toBe(`${steps} of ${steps}`);
   expect(await page.locator('.steps').textContent()).toContain('This is the last line.');
-  const newest = Number(await page.locator('.axis li').last().textContent());
-  expect(newest, 'the picture shows the end of the logs').toBeGreaterThan(await page.locator('.axis li').count());
-  expect(await page.locator(`.entry[title*="index ${newest},"]`).count()).toBeGreaterThan(0);
+  const rows = page.locator('.board [data-kind=entry]');
+  const newest = Number((await rows.last().locator('th').innerText()).replace('index', ''));
+  expect(newest, 'the picture shows the end of the logs').toBeGreaterThan(await rows.count());
+  expect(await rows.last().locator('.token').count()).toBeGreaterThan(0);
   await button(page, 'Share').click();
   expect(await page.getByRole('dialog').textContent()).toContain('A link cannot contain logs');
 });

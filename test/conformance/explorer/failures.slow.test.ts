@@ -199,18 +199,21 @@ describe('a failure of a built-in protocol', () => {
 
   it('if two servers commit conflicting entries during a membership change, the diagram shows which servers acknowledged each commit', async () => {
     const notes = (await lastOf('pull-raft/reconfig reconfig_CommitsAgree_bug'))?.failure?.notes;
-    expect(notes?.flatMap(({ server, support }) => (support === undefined ? [] : [{ server, ...support }]))).toEqual([
-      { server: 's1', kind: 'commit', members: ['s1'], supporters: ['s1'] },
-      { server: 's2', kind: 'commit', members: ['s1', 's2', 's3'], supporters: ['s2', 's3'] },
+    expect(notes?.filter(({ text }) => text.startsWith('committed'))).toMatchObject([
+      { server: 's1', text: expect.stringContaining('when it was on s1 (its voters then: s1)') },
+      { server: 's2', text: expect.stringContaining('when it was on s2 and s3 (its voters then: s1, s2, s3)') },
     ]);
   });
 
   it("when a lease invariant is violated, the explorer's diagram shows each server's lease", async () => {
     expect((await lastOf('raft/lease lease_LeaseIsAlone_bug'))?.scene?.servers.map(({ lease }) => lease)).toEqual([1, 0, 0]);
     expect((await lastOf('pull-raft CutCommitPoint_bug'))?.scene?.servers.at(-1)).toMatchObject({ name: 's4', voters: ['s1', 's2', 's3'] });
-    expect((await lastOf('raft NextIndexAboveMatchIndex_bug'))?.failure?.pointers).toEqual([
-      { server: 's3', index: 1, text: 's2 sends this next' },
-      { server: 's3', index: 2, text: 'stored up to here' },
+  });
+
+  it('a property without a headline of its own notes the values that it reads', async () => {
+    expect((await lastOf('raft NextIndexAboveMatchIndex_bug'))?.failure?.notes).toEqual([
+      { server: 's2', text: 'changed its nextIndex[s3] from 3 to 1' },
+      { server: 's2', text: 'has matchIndex[s3] = 2' },
     ]);
   });
 

@@ -32,6 +32,8 @@ const rows = (page: Page) => page.locator('.events li');
 /** Finds a step's button by its label in the path. */
 const step = (page: Page, name: string) =>
   page.getByRole('button', { name: `take ${name.replace('(', ' ').replace(')', '')}`, exact: true });
+/** The texts of one row of entries, with one text for each server. */
+const entries = (page: Page, row: number) => page.locator('.board [data-kind=entry]').nth(row).locator('td').allTextContents();
 /** Everything that the panels show. */
 const shown = async (page: Page): Promise<string> => String(await page.locator('.panels').textContent()).replace(/\s+/g, ' ');
 
@@ -86,7 +88,7 @@ describe('a path', () => {
     await expect.poll(() => page.locator('.player output').textContent()).toContain('2 of 2');
     await page.goBack();
     await expect.poll(() => page.locator('.player output').textContent()).toContain('1 of 1');
-    expect(await page.locator('.server').first().textContent()).toContain('Candidate');
+    expect(await page.locator('.board thead th').first().textContent()).toContain('candidate');
   });
 
   it('Play runs the path to its end, and the slider jumps to a step', async (ctx) => {
@@ -100,22 +102,14 @@ describe('a path', () => {
 });
 
 describe('the logs', () => {
-  const entries = (page: Page) =>
-    page.locator('.server .log').evaluateAll((logs) =>
-      // Runs in the browser, and returns each entry's column and text.
-      logs.map((log) => [...log.children].map((entry) => `${entry.style.gridColumnStart}: ${entry.textContent}`)),
-    );
-
-  it('the diagram shows log entry 2 in the same column for two servers, even if one has compacted entry 1', async (ctx) => {
+  it('the diagram shows log entry 2 in the same row for two servers, even if one has compacted entry 1', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/snapshots');
     await page.keyboard.press('/');
     await page.getByRole('textbox').fill('snapshot[s1].lastIncludedIndex = 1 /\\ Len(log[s1]) = 1 /\\ Len(log[s2]) = 2');
     await page.getByRole('button', { name: 'Search', exact: true }).last().click();
-    await expect.poll(() => page.locator('.snapshot').count()).toBe(1);
-    const [first, second] = await entries(page);
-    expect(first?.[0]).toBe('1: snapshot');
-    // The same entry in the same column.
-    expect(first?.[1]?.replace(/^2: .*term /, '')).toBe(second?.[1]?.replace(/^2: .*term /, ''));
+    await expect.poll(async () => (await entries(page, 0))[0]).toBe('snapshot ');
+    const [first, second] = (await entries(page, 1)).map((text) => text.replace(' decided', ''));
+    expect([first, second]).toEqual([expect.stringContaining('term'), first]);
   });
 
   it("when the explorer shows the source of the action that was just taken, none of the action's guards is marked as false", async (ctx) => {
@@ -123,6 +117,17 @@ describe('the logs', () => {
     await taken.locator('.listing [data-guard=holds]').first().waitFor();
     expect(await taken.locator('.listing [data-guard=fails]').count()).toBe(0);
   });
+});
+
+it('on a laptop, the specification and the code are side by side on the first screen, and no line is cut off', async (ctx) => {
+  const page = await explorer.open(ctx, `#raft/replication?path=${ELECTION}`, { viewport: { width: 1400, height: 900 } });
+  for (const side of [0, 1]) {
+    const listing = page.locator('.listing > .scroll').nth(side);
+    const box = await listing.boundingBox();
+    expect(box?.width).toBeGreaterThan(650);
+    expect(box?.y).toBeLessThan(600);
+    expect(await listing.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
+  }
 });
 
 describe('a failure', () => {
@@ -133,23 +138,32 @@ describe('a failure', () => {
     const largest = await page.evaluate(`[...document.querySelectorAll('body *')]
       .reduce((a, b) => (parseFloat(getComputedStyle(b).fontSize) > parseFloat(getComputedStyle(a).fontSize) ? b : a)).textContent`);
     expect(largest).toBe(await headline.textContent());
-    expect(await page.locator('.server h3').allTextContents()).toEqual(['s1 ☆ Old leader', 's2 ★ Leader', 's3 Follower']);
-    expect(await page.locator('.server[data-involved=true] .command').allTextContents()).toEqual(['v2', 'v1', 'v2', 'v1']);
-    const [top, committed, lost] = await Promise.all(
-      [headline, page.locator('.decided .entry'), page.locator('.entry[data-absent=lost]')].map((one) => one.boundingBox()),
-    );
+    expect(await page.locator('.board thead th').allTextContents()).toEqual(['s1 old leader', 's2 leader', 's3 follower']);
+    expect(await page.locator('[data-mark=involved] b').allTextContents()).toEqual(['s2', 's3']);
+    expect(await entries(page, 0)).toEqual(['v1 term 1 decided', 'v2 term 2', 'v2 term 2']);
+    expect(await entries(page, 1)).toEqual(['', 'v1 term 1 missing', 'v1 term 1 lost']);
+    const [top, board] = await Promise.all([headline.boundingBox(), page.locator('.board').boundingBox()]);
     expect(await page.locator('.flight').count()).toBe(0);
     await page.getByRole('button', { name: /^show \d+ messages$/ }).click();
     await expect.poll(() => page.locator('.flight').count()).toBeGreaterThan(0);
-    expect(lost?.x).toBe(committed?.x);
-    expect(top?.y).toBeLessThan(committed?.y ?? 0);
+    expect(top?.y).toBeLessThan(board?.y ?? 0);
     await page.keyboard.press('g');
-    await expect.poll(() => page.locator('.failure, [data-involved=true], [data-absent]').count()).toBe(0);
+    await expect.poll(() => page.locator('.failure, [data-mark=involved], [data-mark=lost]').count()).toBe(0);
+  });
+
+  it('a differing step that has not been taken is called the next step, and has no number', async (ctx) => {
+    const tour = await explorer.open(ctx, '#story/figure-8');
+    await tour.getByRole('slider').fill('25');
+    await expect.poll(() => tour.url()).toContain('at=25');
+    const page = await explorer.open(ctx, new URL(tour.url()).hash.replace('&story=figure-8', ''));
+    expect(await page.locator('.cause').textContent()).toMatch(/^Likely cause, in the next step: AdvanceCommitIndex/);
+    expect(await page.locator('.refusal h3').textContent()).toMatch(/^The next step is the first/);
+    expect(await page.locator('.why li').last().textContent()).toMatch(/^nextAdvanceCommitIndex/);
   });
 
   it('two leaders of the same term are both drawn as leaders and marked as conflicting', async (ctx) => {
     const page = await explorer.open(ctx, '#raft/VolatileVote_bug?path=0.0.0.0.1.4.5.6.3.4.5');
-    expect(await page.locator('.server[data-role=rival] h3').allTextContents()).toEqual(['s1 ★ Leader', 's2 ★ Leader']);
+    expect(await page.locator('[data-leads=true][data-mark=involved]').allTextContents()).toEqual(['s1 leader', 's2 leader']);
   });
 
   it("a link to an older version of the guided tour of Raft's Figure 8 still shows the violation, without the tour's captions", async (ctx) => {
@@ -178,7 +192,7 @@ describe('a message in flight', () => {
     await page.locator('.handling').getByRole('button', { name: 'UpdateTerm', exact: true }).click();
     await page.getByRole('button', { name: 'Deliver', exact: true }).click();
     await expect.poll(() => rows(page).last().textContent()).toContain('HandleRequestVoteRequest(s2, s1)');
-    await expect.poll(labels).toEqual(['RequestVoteResponse from s2 to s1', 'RequestVoteRequest from s1 to s2']);
+    await expect.poll(async () => (await labels()).sort()).toEqual(['RequestVoteRequest from s1 to s2', 'RequestVoteResponse from s2 to s1']);
   });
 });
 

@@ -132,7 +132,6 @@ describe('tours', () => {
       detail: expect.stringContaining('A leader counts replicas only for entries of its own term.'),
       servers: ['s1'],
       entries: [{ server: 's1', text: 'v1', wrong: true }],
-      sides: { code: 's1 commits v1', spec: 's1 does not commit it' },
       notes: [
         { server: 's1', text: 'leads term 3, but v1 is from the older term 1' },
         { server: 's2', text: 'can still win an election and replace v1 with its v2' },
