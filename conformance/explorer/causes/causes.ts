@@ -14,7 +14,8 @@ export interface PathStep extends Taken {
 
 /** A longer path gets no cause, because each step is evaluated again. */
 const MAX_STEPS = 500;
-const [MAX_LABEL, MAX_VALUE] = [90, 300];
+const MAX_LABEL = 90;
+const MAX_VALUE = 300;
 
 function partsReadBy({ reads, variables }: Failure): readonly Part[] {
   if (reads === undefined) return variables.map((name) => [name]);
@@ -46,7 +47,8 @@ export class Causes {
   /** @param failure undefined if the last step is the failure. The user has not taken that step yet */
   of(steps: readonly PathStep[], failure: Failure | undefined): Cause | undefined {
     const events = this.eventsOf(steps);
-    const [last, end] = [steps.at(-1), events?.at(-1)];
+    const last = steps.at(-1);
+    const end = events?.at(-1);
     if (events === undefined || last === undefined || end === undefined) return undefined;
     const read = failure === undefined ? [] : partsReadBy(failure);
     const leading = leadingTo(events, read);

@@ -9,7 +9,8 @@ export interface Event extends Account {
   readonly isWrong: boolean;
 }
 
-const [MAX_TEXT, MAX_CHANGES] = [150, 6];
+const MAX_TEXT = 150;
+const MAX_CHANGES = 6;
 
 const touches = (parts: readonly Part[], part: Part): boolean => parts.some((other) => overlap(part, other));
 const written = ({ changes }: Event): readonly Part[] => changes.map(({ part }) => part);

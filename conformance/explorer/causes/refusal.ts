@@ -4,15 +4,20 @@ import { truncate } from '../../support/index.ts';
 import type { Fault, Refusal } from '../api/cause.ts';
 import type { Guard } from '../api/types.ts';
 
-const [MAX_FAULTS, MAX_VALUES, MAX_TEXT, MAX_CLAUSE] = [3, 3, 200, 90];
+const MAX_FAULTS = 3;
+const MAX_VALUES = 3;
+const MAX_TEXT = 200;
+const MAX_CLAUSE = 90;
 
 type Reasons = Pick<Refusal, 'summary' | 'reference' | 'faults'>;
 
 const placeText = (path: string, line: number): string => `${path.split('/').at(-1)}:${line}`;
 
 function valueIn({ name, left, right, isElement }: Change): Fault['values'][number] {
-  const text = (value: string | undefined): string => (value === undefined ? 'absent' : isElement ? 'present' : truncate(value, MAX_TEXT));
-  return { name: isElement ? `${truncate(left ?? right ?? '', MAX_TEXT)} in ${name}` : name, is: text(right), wanted: text(left) };
+  const text = (value: string | undefined): string => truncate(value ?? 'absent', MAX_TEXT);
+  if (!isElement) return { name, is: text(right), wanted: text(left) };
+  const presence = (value: string | undefined): string => (value === undefined ? 'absent' : 'present');
+  return { name: `${text(left ?? right)} in ${name}`, is: presence(right), wanted: presence(left) };
 }
 
 function summaryOf({ values: [value], grounds }: Fault, reference: string): string {
@@ -30,7 +35,8 @@ export function reasonsOf(objection: Objection | undefined, reference: string): 
   const told = new Set<string>();
   const faults = (objection?.misses ?? []).slice(0, MAX_FAULTS).map(({ loc, changes, grounds }, n): Fault => {
     // Later faults usually follow from the first one.
-    const fresh = grounds.filter(({ formula }) => !told.has(formula)).slice(0, n === 0 ? undefined : changes.length > 0 ? 0 : 2);
+    const laterGrounds = changes.length > 0 ? 0 : 2;
+    const fresh = grounds.filter(({ formula }) => !told.has(formula)).slice(0, n === 0 ? undefined : laterGrounds);
     for (const { formula } of fresh) told.add(formula);
     return {
       at: placeText(loc.source.path, loc.line),

@@ -1,7 +1,7 @@
 /** Words a violation of a built-in property that has no explanation of its own. */
 import { listOf } from '../../support/index.ts';
 import type { Failure, Note } from '../api/types.ts';
-import { arrowsOf, textOf } from '../scenes/table.ts';
+import { arrowsOf, plainText } from '../scenes/table.ts';
 import { withRestart } from './events.ts';
 import { type Moment, read, serverIn } from './moment.ts';
 import { actorOf, effectsOf, sentIn } from './step.ts';
@@ -16,9 +16,9 @@ const MAX_RULE = 140;
 /** Notes the servers' values that a false property reads. */
 function valueNotes(now: Moment, reads: NonNullable<Failure['reads']>): readonly Note[] {
   return reads.flatMap(({ variable, keys }): readonly Note[] => {
-    const [server = '', ...rest] = keys.map(textOf);
-    const was = textOf(read(now.before(), variable, server, ...rest));
-    const is = textOf(read(now, variable, server, ...rest));
+    const [server = '', ...rest] = keys.map(plainText);
+    const was = plainText(read(now.before(), variable, server, ...rest));
+    const is = plainText(read(now, variable, server, ...rest));
     if (serverIn(now, server) === undefined || is === '' || is.length > MAX_VALUE) return [];
     const name = `${variable}${rest.map((key) => `[${key}]`).join('')}`;
     if (was !== '' && was !== is) return [{ server, text: `changed its ${name} from ${was} to ${is}` }];

@@ -1,7 +1,6 @@
 /** Explains how servers won their elections, and two leaders in one term. */
 import { listOf } from '../../support/index.ts';
-import { namesOf } from '../scenes/quorum.ts';
-import { at, itemsOf, numberOf, textOf } from '../scenes/table.ts';
+import { at, itemsOf, namesOf, numberOf, plainText } from '../scenes/table.ts';
 import { type Event, inOrder, stepWhere, votersThen } from './events.ts';
 import { type Explain, history, leads, type Moment, read, serverIn } from './moment.ts';
 
@@ -14,7 +13,7 @@ interface Election {
 /** The elections that the specification records, or else those on the path. */
 function electionsOf(now: Moment): readonly Election[] {
   const recorded = itemsOf(now.variable('elections')).map((e) => ({
-    name: textOf(at(e, 'leader') ?? at(e, 'primary')),
+    name: plainText(at(e, 'leader') ?? at(e, 'primary')),
     term: numberOf(at(e, 'term')),
   }));
   if (recorded.length > 0) return recorded;

@@ -1,7 +1,7 @@
 /** What an explanation of a failure reads, and the helpers that all protocols' explanations share. */
 import { captionOf } from '../api/caption.ts';
 import type { EntryScene, Failure, MarkedEntry, Scene, ServerScene, Value } from '../api/types.ts';
-import { at, type Get, numberOf, textOf } from '../scenes/table.ts';
+import { at, type Get, numberOf, plainText } from '../scenes/table.ts';
 
 /** A state on a path, with access to the states before it. */
 export interface Moment {
@@ -54,7 +54,7 @@ export function read(moment: Moment | undefined, variable: string, ...keys: read
   return keys.reduce<Value | undefined>(at, moment?.variable(variable));
 }
 
-export const field = (record: Value, name: string): string => textOf(at(record, name));
+export const field = (record: Value, name: string): string => plainText(at(record, name));
 export const count = (record: Value, name: string): number => numberOf(at(record, name));
 
 export function serverIn(moment: Moment | undefined, name: string): ServerScene | undefined {

@@ -1,6 +1,6 @@
 /** Explains a stale read. */
 import type { ServerScene, Value } from '../api/types.ts';
-import { itemsOf, numberOf, textOf } from '../scenes/table.ts';
+import { itemsOf, numberOf, plainText } from '../scenes/table.ts';
 import { inOrder, stepWhere } from './events.ts';
 import { commitOf, committedOf } from './logs.ts';
 import { count, type Entry, type Explain, field, firstOf, holds, isCommand, type Moment, mark, nameOf, read, serverIn } from './moment.ts';
@@ -25,7 +25,7 @@ export const staleRead: Explain = (now) =>
     const seen = count(message, 'index');
     const due = dueFor(now, message);
     const missed = committedOf(now).filter(({ index }) => seen < index && index <= due);
-    const step = stepWhere(now, (moment) => answersIn(moment).map(textOf).includes(textOf(message)));
+    const step = stepWhere(now, (moment) => answersIn(moment).map(plainText).includes(plainText(message)));
     const server = serverIn(step, step?.actor ?? '');
     const latest = missed.at(-1);
     const last = committedOf(now).find(({ index }) => index === seen);

@@ -13,9 +13,10 @@ import { type ItfTrace, writeItfTrace } from '../../traces/index.ts';
 import { cycleLength, formatCycle } from '../api/cycle.ts';
 import { differenceFields, type StepDifference } from '../api/difference.ts';
 import { formatLink, joinNames, specText } from '../api/link.ts';
+import { keyOf } from '../api/path.ts';
 import type { Cycle, SpecSubject, TextFile } from '../api/types.ts';
 import { Variant } from '../code/variant.ts';
-import { type Machine, SpecMachine, type State } from '../session/machine.ts';
+import { fingerprintOf, type Machine, SpecMachine, type State } from '../session/machine.ts';
 import { CodeMachine } from '../session/machine-code.ts';
 import { recordedWay, type Way, waysThrough } from '../session/search.ts';
 
@@ -122,8 +123,8 @@ export interface At {
   readonly cycle?: Omit<Cycle, 'path'> | undefined;
 }
 
-export function atOf({ path, state: { fpA, fpB } }: Way<State>): At {
-  return { path, fingerprint: [fpA, fpB].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('') };
+export function atOf({ path, state }: Way<State>): At {
+  return { path, fingerprint: fingerprintOf(state) };
 }
 
 /** The option `--at 0.3.1:9f0c...`, which gives the numbers of the initial state and of each step, then the fingerprint, and then any cycle. */
@@ -131,7 +132,7 @@ function atWords(at: At | undefined): readonly string[] {
   if (at === undefined) return [];
   const difference = differenceFields(at.difference).flatMap(([name, value]) => [`--${name}`, value]);
   const cycle = at.cycle === undefined ? [] : [at.cycle.property, at.cycle.steps];
-  return ['--at', [[at.path.initial, ...at.path.steps].join('.'), at.fingerprint, ...cycle].join(':'), ...difference];
+  return ['--at', [keyOf(at.path), at.fingerprint, ...cycle].join(':'), ...difference];
 }
 
 function hashOf(subject: string, { path, fingerprint, difference }: At): string {

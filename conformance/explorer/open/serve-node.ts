@@ -12,9 +12,9 @@ import { Interrupted } from '../../support/index-node.ts';
 
 /** Opens a URL in the system's default browser. */
 export function openBrowser(address: string, say: (text: string) => void): void {
-  const [program, ...args] =
-    process.platform === 'darwin' ? ['open'] : process.platform === 'win32' ? ['cmd', '/c', 'start', ''] : ['xdg-open'];
-  const child = spawn(program ?? '', [...args, address], { stdio: 'ignore', detached: true });
+  const openers: Readonly<Record<string, readonly string[]>> = { darwin: ['open'], win32: ['cmd', '/c', 'start', ''] };
+  const [program = 'xdg-open', ...args] = openers[process.platform] ?? [];
+  const child = spawn(program, [...args, address], { stdio: 'ignore', detached: true });
   child.on('error', () => say('Could not open a browser; use the URL above.\n'));
   child.unref();
 }
@@ -70,7 +70,8 @@ function serverOf(folder: string, made: Made): Server {
     const { pathname } = new URL(request.url ?? '/', 'http://localhost');
     const path = pathname === '/' ? '/index.html' : pathname;
     const headers = { 'content-type': TYPES[extname(path)] ?? 'application/octet-stream', 'cache-control': 'no-cache' };
-    const [file, make] = [files.get(path), made.get(path)];
+    const file = files.get(path);
+    const make = made.get(path);
     if (request.method !== 'GET' && request.method !== 'HEAD') response.writeHead(405, { allow: 'GET, HEAD' }).end();
     else if (make !== undefined) {
       try {

@@ -1,4 +1,5 @@
 /** Reads the texts of specifications and code: which words have which colour, and what a name stands for, so that definitions can be opened where they are used. */
+import type { Texts } from '../api/host.ts';
 import type { Place } from '../api/types.ts';
 
 /** A token for syntax highlighting. Each line is tokenized separately, which is accurate enough for that. */
@@ -27,8 +28,6 @@ export function tokens(line: string, language: Language): readonly Token[] {
   if (end < line.length) found.push({ kind: 'text', text: line.slice(end) });
   return found;
 }
-
-export type Texts = ReadonlyMap<string, string>;
 
 export const languageOf = (path: string): Language => (path.endsWith('.tla') ? 'tla' : 'ts');
 
@@ -76,6 +75,8 @@ export function definitionOf(texts: Texts, language: Language, name: string): Pl
 export const linesOf = (texts: Texts, { path, line, endLine }: Place): readonly string[] =>
   (texts.get(path) ?? '').split('\n').slice(line - 1, endLine);
 
+const namesIn = (lines: readonly string[]): readonly string[] => lines.join('\n').match(/[A-Za-z_]\w*/g) ?? [];
+
 const MAX_DEPTH = 3;
 
 /** The chain of names to open in order to get from `from` to a definition that satisfies `isThere`, or undefined if there is none. */
@@ -86,13 +87,7 @@ export function wayTo(texts: Texts, from: Place, isThere: (place: Place) => bool
     const found = ways.find(({ place }) => isThere(place));
     if (found !== undefined) return found.names;
     ways = ways.flatMap(({ place, names }) =>
-      [
-        ...new Set(
-          linesOf(texts, place)
-            .join('\n')
-            .match(/[A-Za-z_]\w*/g),
-        ),
-      ].flatMap((name) => {
+      namesIn(linesOf(texts, place)).flatMap((name) => {
         if (seen.has(name)) return [];
         seen.add(name);
         const next = definitionOf(texts, languageOf(place.path), name);

@@ -16,36 +16,36 @@ export interface ChangedPart {
 }
 
 /** A value on one line, as TLA+ writes it. */
-export function textOf(value: Value): string {
+export function tlaText(value: Value): string {
   switch (value.kind) {
     case 'atom':
       return value.text;
     case 'set':
-      return `{${value.items.map(textOf).join(', ')}}`;
+      return `{${value.items.map(tlaText).join(', ')}}`;
     case 'sequence':
-      return `<<${value.items.map(textOf).join(', ')}>>`;
+      return `<<${value.items.map(tlaText).join(', ')}>>`;
     case 'record':
-      return `[${value.fields.map(([name, field]) => `${name} |-> ${textOf(field)}`).join(', ')}]`;
+      return `[${value.fields.map(([name, field]) => `${name} |-> ${tlaText(field)}`).join(', ')}]`;
     case 'function':
       return value.entries.length === 0
         ? '<<>>'
-        : `(${value.entries.map(([key, entry]) => `${textOf(key)} :> ${textOf(entry)}`).join(' @@ ')})`;
+        : `(${value.entries.map(([key, entry]) => `${tlaText(key)} :> ${tlaText(entry)}`).join(' @@ ')})`;
   }
 }
 
 /** The parts of a container. A sequence counts from 1, as in TLA+, and the members of a set have no label. */
 export function partsOf(value: Exclude<Value, { readonly kind: 'atom' }>): readonly Part[] {
   if (value.kind === 'record') return value.fields;
-  if (value.kind === 'function') return value.entries.map(([key, entry]) => [textOf(key), entry]);
+  if (value.kind === 'function') return value.entries.map(([key, entry]) => [tlaText(key), entry]);
   return value.items.map((item, n) => [value.kind === 'sequence' ? String(n + 1) : undefined, item]);
 }
 
 type Part = readonly [label: string | undefined, value: Value];
 
-const idOf = ([label, value]: Part): string => label ?? textOf(value);
+const idOf = ([label, value]: Part): string => label ?? tlaText(value);
 
 export function difference(before: Value | undefined, after: Value): Changed {
-  if (before === undefined || textOf(before) === textOf(after)) return { kind: 'same', value: after };
+  if (before === undefined || tlaText(before) === tlaText(after)) return { kind: 'same', value: after };
   if (before.kind === 'atom' || after.kind === 'atom' || before.kind !== after.kind) return { kind: 'replaced', before, after };
   const [old, now] = [partsOf(before), partsOf(after)];
   // Records with different fields are unrelated, such as two kinds of message.

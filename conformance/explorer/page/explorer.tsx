@@ -1,9 +1,9 @@
 /** The screen of an open subject, with its panels, keys and buttons. */
 import type { JSX } from 'preact';
 import { useCallback, useMemo, useState } from 'preact/hooks';
+import { positionsIn } from '../api/board.ts';
 import type { BugPage } from '../api/bug-page.ts';
 import type { Link } from '../api/link.ts';
-import { positionsIn } from '../api/board.ts';
 import { pathTo } from '../api/path.ts';
 import type { About, Library, Path, Rule, Session, Step, Tour, View } from '../api/types.ts';
 import { sharedFragment, useAddress } from './address.ts';

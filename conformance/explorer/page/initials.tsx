@@ -2,16 +2,16 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Session, View } from '../api/types.ts';
-import { textOf } from './difference.ts';
+import { tlaText } from './difference.ts';
 
 /** More are not listed; a search finds the others. */
 const LISTED = 200;
 
 /** What tells a state from the first one. */
 function differing(view: View, first: View | undefined): string {
-  const was = new Map(first?.variables.map(({ name, value }) => [name, textOf(value)]));
-  const own = view.variables.filter(({ name, value }) => was.get(name) !== textOf(value));
-  return own.length === 0 ? 'the first' : own.map(({ name, value }) => `${name} = ${textOf(value)}`).join(', ');
+  const was = new Map(first?.variables.map(({ name, value }) => [name, tlaText(value)]));
+  const own = view.variables.filter(({ name, value }) => was.get(name) !== tlaText(value));
+  return own.length === 0 ? 'the first' : own.map(({ name, value }) => `${name} = ${tlaText(value)}`).join(', ');
 }
 
 interface Props {

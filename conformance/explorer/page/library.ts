@@ -89,7 +89,8 @@ const POLL = 100;
 /** A check blocks its worker and may never report progress, so the page polls, and stops the check by ending the worker. */
 async function check(subject: SpecSubject, progress: (states: number) => boolean): Promise<Checked> {
   const worker = newWorker();
-  let [states, timer] = [0, 0];
+  let states = 0;
+  let timer = 0;
   try {
     return await new Promise<Checked>((resolve, reject) => {
       timer = window.setInterval(() => progress(states) || reject(new Error(`Stopped after ${states.toLocaleString('en')} states.`)), POLL);

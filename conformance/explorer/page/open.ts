@@ -90,7 +90,7 @@ async function atStart(session: Session): Promise<Pick<Opened, 'trail' | 'view'>
 }
 
 /** Opens what someone dropped on the page. @param progress is told of the lines that are explained, where these are logs */
-async function openSubject(library: Library, subject: Subject, progress: (lines: number) => void): Promise<Opened> {
+async function openSubject(library: Library, subject: Subject, progress?: (lines: number) => void): Promise<Opened> {
   const session = await library.open(subject, progress);
   const name = await formatSubject(subject);
   const { recording } = session.about;
@@ -115,7 +115,7 @@ async function openTrace(opened: Opened, file: TextFile): Promise<Opened> {
 
 /** Opens a specification that the user typed, at the end of its counterexample if there is one. */
 export async function openTyped(library: Library, subject: SpecSubject, counterexample: Counterexample | undefined): Promise<Opened> {
-  const plain = await openSubject(library, subject, () => {});
+  const plain = await openSubject(library, subject);
   if (counterexample === undefined) return plain;
   const { itf, cycle } = counterexample;
   const load = (text: string): Promise<Path> => plain.session.load({ path: 'The counterexample', text });
@@ -123,15 +123,10 @@ export async function openTyped(library: Library, subject: SpecSubject, countere
   const closed = cycle && (await load(cycle.itf).catch(() => undefined));
   const path = closed ?? (await load(itf));
   const opened =
-    cycle === undefined || closed === undefined
-      ? {
-          ...plain,
-          notice:
-            cycle &&
-            `${cycle.property} is violated by a cycle from here. The page cannot show it, because no step repeats a state exactly.`,
-        }
-      : await openSubject(library, { ...subject, cycle: { property: cycle.property, steps: cycle.steps, path } }, () => {});
-  return { ...opened, trail: { ...START, path, at: path.steps.length }, view: await opened.session.view(path) };
+    cycle && closed ? await openSubject(library, { ...subject, cycle: { property: cycle.property, steps: cycle.steps, path } }) : plain;
+  const unclosed = `${cycle?.property} is violated by a cycle from here. The page cannot show it, because no step repeats a state exactly.`;
+  const notice = cycle !== undefined && closed === undefined ? unclosed : undefined;
+  return { ...opened, notice, trail: { ...START, path, at: path.steps.length }, view: await opened.session.view(path) };
 }
 
 /** Opens files that the user dropped or chose. @param latest the subject that was open before, to which a dropped trace belongs */

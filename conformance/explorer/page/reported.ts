@@ -18,8 +18,8 @@ export interface Reported {
 function foundIn({ steps, failure }: View): StepDifference | undefined {
   const step = differingIn(steps);
   if (step === undefined || failure !== undefined) return undefined;
-  const kind = step.difference !== undefined ? 'disagree' : step.side === 'code' ? 'code-only' : 'spec-only';
-  return { kind, step: labelOf(step), detail: step.difference };
+  const onlyOneSide = step.side === 'code' ? 'code-only' : 'spec-only';
+  return { kind: step.difference === undefined ? onlyOneSide : 'disagree', step: labelOf(step), detail: step.difference };
 }
 
 /** @param view the state that the link leads to */

@@ -3,8 +3,9 @@
 import type { JSX } from 'preact';
 import { useEffect, useId, useMemo, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
+import type { Texts } from '../api/host.ts';
 import type { Change, Guard, Path, Place, Rule, Session } from '../api/types.ts';
-import { definitionOf, languageOf, linesOf, neighbours, type Texts, type Token, tokens, wayTo } from './definitions.ts';
+import { definitionOf, languageOf, linesOf, neighbours, type Token, tokens, wayTo } from './definitions.ts';
 import { Icon, Scroll } from './parts.tsx';
 
 /** An action with parameters, and the state that its guards are evaluated in. */
@@ -220,9 +221,9 @@ export function Source({ session, explained, rule, onExplain }: Props): JSX.Elem
   const isRuled = action !== undefined && action.name === rule?.action;
   /** Where an action can be taken, no guard of it fails. */
   const guardsOf = (side: Guard['side']): readonly Guard[] =>
-    guards.flatMap((g) =>
-      g.side !== side ? [] : g.result === 'fails' && explained?.enabled[side] === true ? { ...g, result: 'not reached' as const } : g,
-    );
+    guards
+      .filter((g) => g.side === side)
+      .map((g) => (g.result === 'fails' && explained?.enabled[side] === true ? { ...g, result: 'not reached' } : g));
   const listing = (title: string, side: Guard['side'], changes: readonly Change[], text: string | undefined): JSX.Element | null => {
     const place = action?.[side];
     if (place === undefined || !texts.has(place.path)) return null;
@@ -251,7 +252,7 @@ export function Source({ session, explained, rule, onExplain }: Props): JSX.Elem
             ))}
           </select>
         )}
-        <span class="quiet">{explained?.taken === true ? 'as it was taken' : action === undefined ? '' : 'in this state'}</span>
+        {action !== undefined && <span class="quiet">{explained?.taken === true ? 'as it was taken' : 'in this state'}</span>}
       </h2>
       {problem !== undefined && <p class="notice">{problem}</p>}
       {action === undefined && (

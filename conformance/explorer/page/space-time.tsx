@@ -45,10 +45,9 @@ function eventsOf(all: readonly (View | undefined)[], trail: Trail, servers: rea
     const [from, to] = [laneOf(message?.from), laneOf(step.server ?? message?.to)];
     const start = sent.get(message?.id ?? '');
     const named = step.inner ?? step;
-    const [label, parameters] = [named.action, named.parameters.join(', ')];
     return {
-      label,
-      parameters,
+      label: named.action,
+      parameters: named.parameters.join(', '),
       lane: to,
       sent: from === undefined || start === undefined ? undefined : { row: start, lane: from },
       violates,
@@ -59,15 +58,13 @@ function eventsOf(all: readonly (View | undefined)[], trail: Trail, servers: rea
 const x = (lane: number): number => LANE * (lane + 0.5);
 const y = (row: number): number => ROW * (row + 0.5);
 
-function Lanes({
-  events,
-  servers,
-  at,
-}: {
+interface LanesProps {
   readonly events: readonly Event[];
   readonly servers: readonly string[];
   readonly at: number;
-}): JSX.Element {
+}
+
+function Lanes({ events, servers, at }: LanesProps): JSX.Element {
   const height = events.length * ROW;
   return (
     <svg class="lanes" width={servers.length * LANE} height={height} aria-hidden="true">

@@ -1,6 +1,7 @@
 /** Lists the steps that the specification or the code can take in the current state. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { groupBy } from '../../support/index.ts';
 import { labelOf } from '../api/path.ts';
 import type { About, Scene, Step, View } from '../api/types.ts';
 import { Icon, Scroll } from './parts.tsx';
@@ -17,52 +18,29 @@ interface Props {
   readonly children: ComponentChildren;
 }
 
-interface Group {
-  readonly action: string;
-  readonly steps: readonly { readonly step: Step; readonly number: number }[];
-}
-
-/** Steps of one action stand together; they come in the order of Next, so none is moved. */
-function grouped(steps: readonly Step[]): readonly Group[] {
-  const groups = new Map<string, { readonly step: Step; readonly number: number }[]>();
-  for (const [number, step] of steps.entries()) {
-    const group = groups.get(step.action) ?? [];
-    group.push({ step, number });
-    groups.set(step.action, group);
-  }
-  return [...groups].map(([action, of]) => ({ action, steps: of }));
-}
-
 /** What tells steps with the same parameters apart: the fields in which their messages differ. */
-function distinction(step: Step, steps: Group['steps'], scene: Scene | undefined): string {
+function distinction(step: Step, steps: readonly Step[], scene: Scene | undefined): string {
   const fieldsOf = ({ message }: Step): ReadonlyMap<string, string> => new Map(scene?.messages.find(({ id }) => id === message)?.fields);
-  const alike = steps.filter(({ step: other }) => other !== step && other.parameters.join() === step.parameters.join());
+  const alike = steps.filter((other) => other !== step && other.parameters.join() === step.parameters.join());
   if (alike.length === 0) return '';
-  const others = alike.map(({ step: other }) => fieldsOf(other));
+  const others = alike.map(fieldsOf);
   const own = [...fieldsOf(step)].filter(([name, text]) => others.some((fields) => fields.get(name) !== text));
   return own.map(([name, text]) => `${name} ${text}`).join(', ');
 }
 
 const SIDES = { both: '', spec: 'specification only', code: 'code only' } as const;
 
-function StepButton({
-  step,
-  number,
-  chosen,
-  canBeTaken,
-  isAgain,
-  detail,
-  onTake,
-}: {
+interface StepProps {
   readonly step: Step;
-  readonly number: number;
   readonly chosen: boolean;
   readonly canBeTaken: boolean;
   /** It handles a message that is not in flight any more. */
   readonly isAgain: boolean;
   readonly detail: string;
-  readonly onTake: (n: number) => void;
-}): JSX.Element {
+  onTake(): void;
+}
+
+function StepButton({ step, chosen, canBeTaken, isAgain, detail, onTake }: StepProps): JSX.Element {
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => {
     if (chosen) button.current?.scrollIntoView({ block: 'nearest' });
@@ -79,7 +57,7 @@ function StepButton({
         data-again={isAgain}
         title={isAgain ? 'This message was already delivered or dropped, so this step delivers a duplicate' : undefined}
         disabled={!canBeTaken}
-        onClick={() => onTake(number)}
+        onClick={onTake}
       >
         {/* Screen readers also announce the action. */}
         {label !== '' && <span class="for-readers">take {step.action} </span>}
@@ -95,9 +73,11 @@ function StepButton({
 }
 
 export function Steps({ about, view, chosen, gone, onTake, onExplain, children }: Props): JSX.Element {
-  const groups = grouped(view.steps);
-  const enabled = new Set(groups.map((group) => group.action));
-  const disabled = about.actions.filter((action) => !enabled.has(action.name));
+  const groups = groupBy(
+    view.steps.map((step, number) => ({ ...step, number })),
+    ({ action }) => action,
+  );
+  const disabled = about.actions.filter((action) => !groups.has(action.name));
   const hasCode = about.subject.kind === 'model';
   const isRecorded = about.recording !== undefined;
   const divergent = view.steps.filter((step) => step.side !== 'both').length;
@@ -112,28 +92,27 @@ export function Steps({ about, view, chosen, gone, onTake, onExplain, children }
             <Icon name="fails" /> {isRecorded ? 'The specification does not explain this line.' : 'Specification and code differ here.'}
           </p>
         )}
-        {groups.length === 0 && <p class="quiet">{about.recording?.end ?? 'No step is enabled within the bounds of this model.'}</p>}
-        {groups.map(({ action, steps }) => (
+        {groups.size === 0 && <p class="quiet">{about.recording?.end ?? 'No step is enabled within the bounds of this model.'}</p>}
+        {[...groups].map(([action, steps]) => (
           <div class="group" key={action}>
             <button
               type="button"
               class="name"
               title="Show this action's source and guards"
-              onClick={() => onExplain(action, steps[0]?.step.parameters ?? [])}
+              onClick={() => onExplain(action, steps[0].parameters)}
             >
               {action}
             </button>
             <ul>
-              {steps.map(({ step, number }) => (
+              {steps.map((step) => (
                 <StepButton
-                  key={number}
+                  key={step.number}
                   step={step}
-                  number={number}
-                  chosen={number === chosen}
+                  chosen={step.number === chosen}
                   canBeTaken={step.side !== 'spec' || !hasCode}
                   detail={distinction(step, steps, view.scene)}
                   isAgain={step.message !== undefined && gone.has(step.message)}
-                  onTake={onTake}
+                  onTake={() => onTake(step.number)}
                 />
               ))}
             </ul>

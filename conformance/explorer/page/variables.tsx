@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Value, View } from '../api/types.ts';
-import { type Changed, type ChangedPart, difference, partsOf, textOf } from './difference.ts';
+import { type Changed, type ChangedPart, difference, partsOf, tlaText } from './difference.ts';
 import { Scroll } from './parts.tsx';
 
 const SIGNS = { added: '+', removed: '−' } as const;
@@ -18,8 +18,8 @@ interface Marked {
 
 /** The marks inside one part of a value. A member of a set is its own key. */
 function marksIn({ label, change }: ChangedPart, marks: Marked['marks']): Marked['marks'] {
-  const name = label ?? (change.kind === 'same' || change.kind === 'added' ? textOf(change.value) : undefined);
-  const isKey = (key: Value): boolean => textOf(key) === name || textOf(key) === `"${label}"`;
+  const name = label ?? (change.kind === 'same' || change.kind === 'added' ? tlaText(change.value) : undefined);
+  const isKey = (key: Value): boolean => tlaText(key) === name || tlaText(key) === `"${label}"`;
   return marks.flatMap(([key, ...rest]) => (key !== undefined && isKey(key) ? [rest] : []));
 }
 
@@ -29,18 +29,18 @@ function isMarked(change: Changed, marks: Marked['marks']): boolean {
 }
 
 function Plain({ value, whole = false, marks = [] }: Partial<Marked> & { readonly value: Value; readonly whole?: boolean }): JSX.Element {
-  const text = textOf(value);
+  const text = tlaText(value);
   const isShort = text.length <= SHORT && value.kind !== 'function' && marks.every((keys) => keys.length === 0);
   if (whole || value.kind === 'atom' || isShort) return <span class="value">{text}</span>;
   const parts: readonly ChangedPart[] = partsOf(value).map(([label, part]) => ({ label, change: { kind: 'same', value: part } }));
-  return <Parts parts={parts} marks={marks} />;
+  return <PartList parts={parts} marks={marks} />;
 }
 
 /** Whether a part is a word or two, so that others fit beside it. */
 function isBrief({ change }: ChangedPart): boolean {
   if (change.kind === 'within') return false;
   const texts = change.kind === 'replaced' ? [change.before, change.after] : [change.value];
-  return texts.map(textOf).join('').length <= BRIEF;
+  return texts.map(tlaText).join('').length <= BRIEF;
 }
 
 /** More members of a set that did not change are counted, and shown when they are asked for. */
@@ -50,19 +50,19 @@ const SAME = 2;
 function Members({ parts, marks }: Marked & { readonly parts: readonly ChangedPart[] }): JSX.Element {
   const isPlain = (part: ChangedPart): boolean => part.change.kind === 'same' && marksIn(part, marks).length === 0;
   const same = parts.filter(isPlain);
-  if (same.length <= SAME || same.length === parts.length) return <Parts parts={parts} marks={marks} />;
+  if (same.length <= SAME || same.length === parts.length) return <PartList parts={parts} marks={marks} />;
   return (
     <>
-      <Parts parts={parts.filter((part) => !isPlain(part))} marks={marks} />
+      <PartList parts={parts.filter((part) => !isPlain(part))} marks={marks} />
       <details class="unchanged">
         <summary>{same.length} as before</summary>
-        <Parts parts={same} marks={[]} />
+        <PartList parts={same} marks={[]} />
       </details>
     </>
   );
 }
 
-function Parts({ parts, marks }: Marked & { readonly parts: readonly ChangedPart[] }): JSX.Element {
+function PartList({ parts, marks }: Marked & { readonly parts: readonly ChangedPart[] }): JSX.Element {
   return (
     <ul class="parts" data-inline={parts.every(isBrief)}>
       {parts.map((part, n) => {
@@ -98,11 +98,11 @@ function Change({ change, marks }: Marked & { readonly change: Changed }): JSX.E
     case 'replaced':
       return (
         <span class="replaced">
-          <del>{textOf(change.before)}</del> → <ins>{textOf(change.after)}</ins>
+          <del>{tlaText(change.before)}</del> → <ins>{tlaText(change.after)}</ins>
         </span>
       );
     case 'within':
-      return change.of === 'set' ? <Members parts={change.parts} marks={marks} /> : <Parts parts={change.parts} marks={marks} />;
+      return change.of === 'set' ? <Members parts={change.parts} marks={marks} /> : <PartList parts={change.parts} marks={marks} />;
   }
 }
 

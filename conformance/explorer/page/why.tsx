@@ -5,7 +5,8 @@ import type { Cause, ChainStep, Fault, Refusal } from '../api/cause.ts';
 import type { View } from '../api/types.ts';
 
 /** A longer chain is folded. Without a wrong step, the chain is the whole explanation, so it gets more rows. */
-const [ROWS, ROWS_ALONE] = [5, 16];
+const ROWS = 5;
+const ROWS_ALONE = 16;
 
 function FaultLines({ fault: { at, values, grounds }, reference }: { readonly fault: Fault; readonly reference: string }): JSX.Element {
   const rule = `${values.length > 0 ? 'rule' : 'condition'} in ${reference}, at ${at}`;

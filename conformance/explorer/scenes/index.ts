@@ -1,11 +1,25 @@
 /** The tables that draw each protocol. Of the storage specifications, only RaftOnDisk has servers to draw. */
 
 import type { ClientVariable, PullRaftVariable, RaftOnDiskVariable, RaftVariable } from '../../bindings/index.ts';
+import { groupBy } from '../../support/index.ts';
 import type { EntryScene, Scene, ServerScene, Value } from '../api/types.ts';
 import { without } from '../api/voters.ts';
 import { multiPaxosScene, paxosScene } from './paxos.ts';
-import { namesOf, quorumText } from './quorum.ts';
-import { at, type Get, itemsOf, keysOf, numberOf, type Picture, picture, type SceneTable, textOf, told, unless } from './table.ts';
+import {
+  at,
+  type Get,
+  itemsOf,
+  keysOf,
+  namesOf,
+  numberOf,
+  type Picture,
+  picture,
+  plainText,
+  quorumText,
+  type SceneTable,
+  told,
+  unless,
+} from './table.ts';
 
 /** Draws the history variable `committed`, a sequence of entries with the terms in which they were committed. */
 function committedLog(committed: Value, initial?: Value): Pick<Scene, 'decided'> {
@@ -87,7 +101,7 @@ const raftScene: SceneTable<RaftVariable | 'lease', 'InitVoters' | 'Quorum' | 'N
   }),
   network: {
     variable: 'msgs',
-    sent: (m) => ({ from: textOf(at(m, 'from') ?? at(m, 'candidateId') ?? at(m, 'leaderId')), to: [textOf(at(m, 'to'))] }),
+    sent: (m) => ({ from: plainText(at(m, 'from') ?? at(m, 'candidateId') ?? at(m, 'leaderId')), to: [plainText(at(m, 'to'))] }),
   },
   keep: ['UpdateTerm'],
 };
@@ -103,7 +117,7 @@ function raftServer(s: Get<RaftVariable>, i: string, initial: Value): ServerScen
     .map((entry, n) => (decided[n]?.term === entry.term && decided[n]?.text === entry.text ? { ...entry, committed: true } : entry));
   return {
     name: i,
-    role: textOf(at(s('state'), i)),
+    role: plainText(at(s('state'), i)),
     term: numberOf(at(s('currentTerm'), i)),
     votedFor: unless('Nil', at(s('votedFor'), i)),
     log: withChanges(log, itemsOf(at(s('log'), i)), at(at(snapshot, 'config'), 'voters') ?? initial),
@@ -125,7 +139,7 @@ const basicScene: typeof raftScene = {
 const pullRaftScene: SceneTable<PullRaftVariable, 'Voter'> = {
   servers: (s, c) => keysOf(s('currentTerm')).map((i) => ({ ...pullRaftServer(s, i), voters: votersIn(c('Voter')) })),
   overview: (s) => ({ ...committedLog(s('committed')), pulls: true }),
-  network: { variable: 'msgs', sent: (m) => ({ from: textOf(at(m, 'from')), to: [textOf(at(m, 'to'))] }) },
+  network: { variable: 'msgs', sent: (m) => ({ from: plainText(at(m, 'from')), to: [plainText(at(m, 'to'))] }) },
   keep: ['UpdateTerm'],
 };
 
@@ -133,7 +147,7 @@ function pullRaftServer(s: Get<PullRaftVariable>, i: string): ServerScene {
   const commitIndex = numberOf(at(at(s('commitPoint'), i), 'index'));
   return {
     name: i,
-    role: textOf(at(s('state'), i)),
+    role: plainText(at(s('state'), i)),
     term: numberOf(at(s('currentTerm'), i)),
     votedFor: unless('Nil', at(s('votedFor'), i)),
     log: itemsOf(at(s('log'), i)).map((entry, n) => entryOf(entry, n + 1, n + 1 <= commitIndex)),
@@ -154,11 +168,11 @@ function raftOnDiskServer(s: Get<RaftOnDiskVariable>, i: string): ServerScene {
   const committed = itemsOf(s('committed')).some((term) => numberOf(term) === entry);
   return {
     name: i,
-    role: textOf(at(s('role'), i)),
+    role: plainText(at(s('role'), i)),
     term: numberOf(at(memory, 'term')),
     votedFor: unless('None', at(memory, 'vote')),
     log: entry === 0 ? [] : [{ index: 1, term: entry, text: '', committed }],
-    more: told(['disk', textOf(at(s('disk'), i))], ['not yet synced', textOf(at(s('dirty'), i))]),
+    more: told(['disk', plainText(at(s('disk'), i))], ['not yet synced', plainText(at(s('dirty'), i))]),
   };
 }
 
@@ -172,31 +186,31 @@ const clientScene: SceneTable<ClientVariable> = {
       name: CLUSTER,
       role: 'Log',
       log: entries(s, itemsOf(s('log')).length),
-      more: told(['leader', textOf(s('leader'))]),
+      more: told(['leader', plainText(s('leader'))]),
     },
     ...keysOf(s('applied')).map((i) => clientServer(s, i)),
   ],
   network: {
     variable: 'msgs',
     sent: (m) => {
-      const c = textOf(at(m, 'client'));
-      return /Request$/.test(textOf(at(m, 'type'))) ? { from: c, to: [CLUSTER] } : { from: CLUSTER, to: [c] };
+      const c = plainText(at(m, 'client'));
+      return /Request$/.test(plainText(at(m, 'type'))) ? { from: c, to: [CLUSTER] } : { from: CLUSTER, to: [c] };
     },
   },
 };
 
 function client(s: Get<ClientVariable>, c: string): ServerScene {
   const more = told(
-    ['session', textOf(at(s('session'), c))],
-    ['next', textOf(at(s('next'), c))],
-    ['outstanding', textOf(at(s('outstanding'), c))],
+    ['session', plainText(at(s('session'), c))],
+    ['next', plainText(at(s('next'), c))],
+    ['outstanding', plainText(at(s('outstanding'), c))],
   );
   return { name: c, role: 'Client', log: [], more };
 }
 
 function clientServer(s: Get<ClientVariable>, i: string): ServerScene {
   const applied = numberOf(at(s('applied'), i));
-  const role = textOf(s('leader')) === i ? 'Leader' : 'Follower';
+  const role = plainText(s('leader')) === i ? 'Leader' : 'Follower';
   return {
     name: i,
     role,
@@ -210,13 +224,13 @@ function entries(s: Get<ClientVariable>, count: number): ServerScene['log'] {
   return itemsOf(s('log'))
     .slice(0, count)
     .map((entry, n) => {
-      const [type, c, serial] = ['type', 'client', 'serial'].map((name) => textOf(at(entry, name)));
+      const [type, c, serial] = ['type', 'client', 'serial'].map((name) => plainText(at(entry, name)));
       return { index: n + 1, term: undefined, text: [type, c, serial].filter((part) => part !== '').join(' '), committed: true };
     });
 }
 
 function versionOf(config: Value | undefined): ReturnType<typeof told> {
-  return told(['member list', `version ${textOf(at(config, 'version'))} of term ${textOf(at(config, 'term'))}`]);
+  return told(['member list', `version ${plainText(at(config, 'version'))} of term ${plainText(at(config, 'term'))}`]);
 }
 
 /** Draws PullRaftReconfig.tla, with each member's view of the configuration. */
@@ -237,12 +251,12 @@ const reconfigScene: SceneTable<ReconfigVariable> = {
     keysOf(s('log')).map((i): ServerScene => {
       const config = at(s('config'), i);
       const isCommitted = (entry: string, k: number): boolean =>
-        itemsOf(s('committed')).some((c) => numberOf(at(c, 'index')) === k + 1 && textOf(at(c, 'entry')) === entry);
+        itemsOf(s('committed')).some((c) => numberOf(at(c, 'index')) === k + 1 && plainText(at(c, 'entry')) === entry);
       return {
         name: i,
-        role: textOf(at(s('state'), i)),
+        role: plainText(at(s('state'), i)),
         term: numberOf(at(s('currentTerm'), i)),
-        log: itemsOf(at(s('log'), i)).map((entry, k) => entryOf(entry, k + 1, isCommitted(textOf(entry), k))),
+        log: itemsOf(at(s('log'), i)).map((entry, k) => entryOf(entry, k + 1, isCommitted(plainText(entry), k))),
         voters: votersIn(at(config, 'members')),
         more: versionOf(config),
       };
@@ -266,7 +280,7 @@ const arbitersScene: SceneTable<ReconfigVariable | 'candidates', 'Arbiter'> = {
   }),
   servers: (s, c) =>
     reconfigScene.servers(s, c).map((server) => {
-      const candidates = told(['may run for election', textOf(at(s('candidates'), server.name))]);
+      const candidates = told(['may run for election', plainText(at(s('candidates'), server.name))]);
       const role = namesOf(c('Arbiter')).includes(server.name) ? 'Arbiter (no data)' : server.role;
       return { ...server, role, more: [...(server.more ?? []), ...candidates] };
     }),
@@ -279,17 +293,13 @@ const FROM = ['from', 'src', 'source', 'sender', 'msource', 'candidateid', 'lead
 const TO = ['to', 'dst', 'dest', 'receiver', 'mdest'];
 
 /** Draws an unknown specification by guessing its processes from the domains of its variables. Returns undefined if it finds none. */
-export function genericScene(variables: readonly { readonly name: string; readonly value: Value }[]): Scene | undefined {
-  const byKeys = new Map<string, { readonly name: string; readonly value: Value }[]>();
-  for (const variable of variables) {
-    if (variable.value.kind !== 'function' || !variable.value.entries.every(([key]) => isName(key))) continue;
-    const keys = keysOf(variable.value).join(' ');
-    byKeys.set(keys, [...(byKeys.get(keys) ?? []), variable]);
-  }
+export function genericScene(variables: Variables): Scene | undefined {
+  const functions = variables.filter(({ value }) => value.kind === 'function' && value.entries.every(([key]) => isName(key)));
+  const byKeys = groupBy(functions, ({ value }) => keysOf(value).join(' '));
   const [fields] = [...byKeys.values()].sort((a, b) => b.length - a.length);
   const names = fields?.[0] === undefined ? [] : keysOf(fields[0].value);
   if (fields === undefined || names.length < 2 || names.length > MAX_PROCESSES) return undefined;
-  const parts = partsOf(fields, names);
+  const parts = logVariablesIn(fields, names);
   const history = variables.find(({ name, value }) => name === 'committed' && isNumber(at(at(itemsOf(value)[0], 'entry'), 'term')));
   return {
     ...(history && committedLog(history.value)),
@@ -303,7 +313,7 @@ export function genericScene(variables: readonly { readonly name: string; readon
 type Variables = readonly { readonly name: string; readonly value: Value }[];
 
 /** The usual names and types of the variables of a replicated log. */
-const PARTS = {
+const LOG_VARIABLES = {
   role: [/./, (value) => /^"/.test(atomOf(value))],
   term: [/^(current|max)?_?(term|bal|ballot|epoch|view)$/i, isNumber],
   votedFor: [/^voted_?for$/i, (value) => value?.kind === 'atom'],
@@ -313,18 +323,18 @@ const PARTS = {
   snapshot: [/snapshot/i, (value) => lastOfSnapshot(value) !== undefined],
 } satisfies Readonly<Record<string, readonly [name: RegExp, fits: (value: Value | undefined) => boolean]>>;
 
-type Parts = Readonly<Partial<Record<keyof typeof PARTS, Variables[number]>>>;
+type LogVariables = Readonly<Partial<Record<keyof typeof LOG_VARIABLES, Variables[number]>>>;
 
-function partsOf(fields: Variables, names: readonly string[]): Parts {
-  const found = Object.entries(PARTS).map(([part, [called, fits]]) => [
+function logVariablesIn(fields: Variables, names: readonly string[]): LogVariables {
+  const found = Object.entries(LOG_VARIABLES).map(([part, [called, fits]]) => [
     part,
     fields.find(({ name, value }) => called.test(name) && names.every((process) => fits(at(value, process)))),
   ]);
   return Object.fromEntries(found);
 }
 
-function processOf(fields: Variables, parts: Parts, name: string): ServerScene {
-  const of = (part: keyof Parts): Value | undefined => at(parts[part]?.value, name);
+function processOf(fields: Variables, parts: LogVariables, name: string): ServerScene {
+  const of = (part: keyof LogVariables): Value | undefined => at(parts[part]?.value, name);
   const term = of('term');
   const commit = of('commitIndex');
   const base = lastOfSnapshot(of('snapshot')) ?? 0;
@@ -333,14 +343,14 @@ function processOf(fields: Variables, parts: Parts, name: string): ServerScene {
   const others = commit === undefined ? fields.filter((field) => !Object.values(parts).includes(field)) : [];
   return {
     name,
-    role: textOf(of('role')),
+    role: plainText(of('role')),
     term: term && numberOf(term),
-    votedFor: /^(Nil|None|Null|NoOne|0)?$/i.test(textOf(of('votedFor'))) ? undefined : textOf(of('votedFor')),
-    source: at(parts.source?.value, textOf(of('source'))) && textOf(of('source')),
+    votedFor: /^(Nil|None|Null|NoOne|0)?$/i.test(plainText(of('votedFor'))) ? undefined : plainText(of('votedFor')),
+    source: at(parts.source?.value, plainText(of('source'))) && plainText(of('source')),
     log: itemsOf(of('log')).map((entry, n) => ({ ...anyEntry(entry), index: base + n + 1, committed: base + n + 1 <= (commitIndex ?? 0) })),
     snapshot: base,
     commitIndex,
-    more: others.map((field) => [field.name, textOf(at(field.value, name))] as const),
+    more: others.map((field) => [field.name, plainText(at(field.value, name))] as const),
   };
 }
 
@@ -352,11 +362,11 @@ function lastOfSnapshot(value: Value | undefined): number | undefined {
 
 /** Guesses an entry's term and text. The text is its command, if a field has a usual name for that, and otherwise all other fields. */
 function anyEntry(entry: Value): Pick<EntryScene, 'term' | 'text'> {
-  if (entry.kind !== 'record') return { term: undefined, text: textOf(entry) };
+  if (entry.kind !== 'record') return { term: undefined, text: plainText(entry) };
   const term = entry.fields.find(([name, value]) => /^m?(term|bal|ballot|epoch|view)$/i.test(name) && isNumber(value))?.[1];
   const said = entry.fields.find(([name]) => /^(val|value|cmd|command|op|operation|data)$/i.test(name))?.[1];
-  const rest = entry.fields.filter(([, value]) => value !== term).map(([, value]) => textOf(value));
-  return { term: term && numberOf(term), text: said === undefined ? rest.join(' ') : textOf(said) };
+  const rest = entry.fields.filter(([, value]) => value !== term).map(([, value]) => plainText(value));
+  return { term: term && numberOf(term), text: said === undefined ? rest.join(' ') : plainText(said) };
 }
 
 function isNumber(value: Value | undefined): boolean {
@@ -376,36 +386,30 @@ function messageOf(item: Value, names: readonly string[]): Scene['messages'] {
   if (item.kind !== 'record') return [];
   const end = (fields: readonly string[]): string | undefined => {
     const found = item.fields.find(([name]) => fields.includes(name.toLowerCase()));
-    return found !== undefined && names.includes(textOf(found[1])) ? textOf(found[1]) : undefined;
+    return found !== undefined && names.includes(plainText(found[1])) ? plainText(found[1]) : undefined;
   };
   const [from, to] = [end(FROM), end(TO)];
   if (from === undefined || to === undefined) return [];
-  const type = textOf(at(item, 'type') ?? at(item, 'mtype') ?? at(item, 'kind'));
-  const fields = item.fields.map(([name, value]) => [name, textOf(value)] as const);
-  return [{ id: `${textOf(item)} > ${to}`, type, from, to, fields }];
+  const type = plainText(at(item, 'type') ?? at(item, 'mtype') ?? at(item, 'kind'));
+  const fields = item.fields.map(([name, value]) => [name, plainText(value)] as const);
+  return [{ id: `${plainText(item)} > ${to}`, type, from, to, fields }];
 }
 
 const PICTURES: Readonly<Record<string, Picture>> = {
   'basic-raft': picture(basicScene),
   'basic-pull-raft': picture(basicScene),
   raft: picture(raftScene),
-  'raft/lease': picture(raftScene),
-  'raft/extended': picture(raftScene),
   'pull-raft': picture(pullRaftScene),
-  'pull-raft/initial-sync': picture(pullRaftScene),
   'pull-raft/members': picture(membersScene),
   'pull-raft/reconfig': picture(reconfigScene),
   'pull-raft/arbiters': picture(arbitersScene),
   'multi-paxos': picture(multiPaxosScene),
-  'multi-paxos/snapshots': picture(multiPaxosScene),
-  'multi-paxos/members': picture(multiPaxosScene),
-  'multi-paxos/extended': picture(multiPaxosScene),
   paxos: picture(paxosScene),
   client: picture(clientScene),
   'storage/raft-on-disk': picture(raftOnDiskScene),
 };
 
-/** How a protocol is drawn, or undefined if it has no picture. */
+/** How a protocol is drawn, or undefined if it has no picture. A variant such as `raft/lease` defaults to its protocol's picture. */
 export function pictureOf(protocol: string): Picture | undefined {
-  return PICTURES[protocol];
+  return PICTURES[protocol] ?? PICTURES[protocol.replace(/\/.*/, '')];
 }

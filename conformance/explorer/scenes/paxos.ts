@@ -3,8 +3,7 @@ import type { MultiPaxosVariable, PaxosVariable } from '../../bindings/index.ts'
 import { listOf } from '../../support/index.ts';
 import type { EntryScene, Scene, ServerScene, Value } from '../api/types.ts';
 import { membersText } from '../api/voters.ts';
-import { namesOf, quorumText } from './quorum.ts';
-import { at, type Get, itemsOf, keysOf, numberOf, type SceneTable, textOf, told, unless } from './table.ts';
+import { at, type Get, itemsOf, keysOf, namesOf, numberOf, plainText, quorumText, type SceneTable, told, unless } from './table.ts';
 
 type PaxosConstant = 'Owner' | 'Acceptor' | 'Learner' | 'Ballot' | 'Quorum';
 
@@ -17,7 +16,7 @@ export interface Vote {
 
 /** Every vote in Paxos.tla. A 2b message records a vote even after its acceptor has replaced or forgotten it. */
 export function paxosVotes(s: Get<PaxosVariable>): readonly Vote[] {
-  const sent = ofType(s, '2b').map((m) => voteIn(m, textOf(at(m, 'acc'))));
+  const sent = ofType(s, '2b').map((m) => voteIn(m, plainText(at(m, 'acc'))));
   const stored = keysOf(s('maxVal')).flatMap((by): readonly Vote[] => {
     const value = unless('None', at(s('maxVal'), by));
     return value === undefined ? [] : [{ by, ballot: numberOf(at(s('maxVBal'), by)), value }];
@@ -26,7 +25,7 @@ export function paxosVotes(s: Get<PaxosVariable>): readonly Vote[] {
 }
 
 function paxosProposals(s: Get<PaxosVariable>, c: Get<PaxosConstant>): readonly Vote[] {
-  return ofType(s, '2a').map((m) => voteIn(m, textOf(at(c('Owner'), textOf(at(m, 'bal'))))));
+  return ofType(s, '2a').map((m) => voteIn(m, plainText(at(c('Owner'), plainText(at(m, 'bal'))))));
 }
 
 /** Whether two votes are for the same value in the same ballot. */
@@ -44,16 +43,16 @@ export function tallies(votes: readonly Vote[]): readonly (readonly [Vote, ...Vo
 
 /** The groups of votes that come from a quorum. */
 export function paxosChoices(s: Get<PaxosVariable>, c: Get<PaxosConstant>): ReturnType<typeof tallies> {
-  const quorums = itemsOf(c('Quorum')).map((quorum) => itemsOf(quorum).map(textOf));
+  const quorums = itemsOf(c('Quorum')).map((quorum) => itemsOf(quorum).map(plainText));
   return tallies(paxosVotes(s)).filter((votes) => quorums.some((quorum) => quorum.every((a) => votes.some(({ by }) => by === a))));
 }
 
 function ofType(s: Get<PaxosVariable>, type: string): readonly Value[] {
-  return itemsOf(s('msgs')).filter((m) => textOf(at(m, 'type')) === type);
+  return itemsOf(s('msgs')).filter((m) => plainText(at(m, 'type')) === type);
 }
 
 function voteIn(message: Value, by: string): Vote {
-  return { by, ballot: numberOf(at(message, 'bal')), value: textOf(at(message, 'val')) };
+  return { by, ballot: numberOf(at(message, 'bal')), value: plainText(at(message, 'val')) };
 }
 
 function firstBallot(c: Get<PaxosConstant>): number {
@@ -98,13 +97,13 @@ export const paxosScene: SceneTable<PaxosVariable, PaxosConstant> = {
     variable: 'msgs',
     // Requests go to all acceptors, and their ballot identifies the sender.
     sent: (m, c) => {
-      const owner = textOf(at(c('Owner'), textOf(at(m, 'bal'))));
-      const names = (all: Value): readonly string[] => itemsOf(all).map(textOf);
-      switch (textOf(at(m, 'type'))) {
+      const owner = plainText(at(c('Owner'), plainText(at(m, 'bal'))));
+      const names = (all: Value): readonly string[] => itemsOf(all).map(plainText);
+      switch (plainText(at(m, 'type'))) {
         case '1b':
-          return { from: textOf(at(m, 'acc')), to: [owner] };
+          return { from: plainText(at(m, 'acc')), to: [owner] };
         case '2b':
-          return { from: textOf(at(m, 'acc')), to: names(c('Learner')) };
+          return { from: plainText(at(m, 'acc')), to: names(c('Learner')) };
         default:
           return { from: owner, to: names(c('Acceptor')) };
       }
@@ -117,10 +116,10 @@ function none(name: string, role: string, ballot: number | undefined): ServerSce
 }
 
 function proposer(s: Get<PaxosVariable>, p: string): ServerScene {
-  const preparing = textOf(at(s('phase'), p)) === 'prepare';
+  const preparing = plainText(at(s('phase'), p)) === 'prepare';
   const promises = at(s('promises'), p);
   const from = itemsOf(promises)
-    .map((m) => textOf(at(m, 'acc')))
+    .map((m) => plainText(at(m, 'acc')))
     .join(', ');
   return { ...none(p, preparing ? 'Proposer, preparing' : 'Proposer', numberOf(at(s('bal'), p))), more: told(['promises', from]) };
 }
@@ -132,22 +131,25 @@ type MultiPaxosConstant = 'Order' | 'AcceptSize' | 'PrepareSize' | 'FirstVoters'
 
 /** The voters of a slot, as `VotersIn` in MultiPaxosMembers.tla defines them. Undefined if they are not decided yet. */
 export function votersOfSlot(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>, slot: number): readonly string[] | undefined {
-  const [committed, known] = [itemsOf(s('committed')), Math.max(0, slot - numberOf(c('Alpha')))];
-  const changes = committed.slice(0, known).flatMap((value) => at(c('Change'), textOf(value)) ?? []);
+  const committed = itemsOf(s('committed'));
+  const known = Math.max(0, slot - numberOf(c('Alpha')));
+  const changes = committed.slice(0, known).flatMap((value) => at(c('Change'), plainText(value)) ?? []);
   return known > committed.length ? undefined : namesOf(changes.at(-1) ?? c('FirstVoters'));
 }
 
 function leadsWithoutVote(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>): boolean {
   const voters = votersOfSlot(s, c, itemsOf(s('committed')).length + 1) ?? [];
-  return voters.length > 0 && keysOf(s('phase')).some((i) => textOf(at(s('phase'), i)) === 'lead' && !voters.includes(i));
+  return voters.length > 0 && keysOf(s('phase')).some((i) => plainText(at(s('phase'), i)) === 'lead' && !voters.includes(i));
 }
 
 function multiPaxosQuorum(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>): Pick<Scene, 'quorum' | 'voters'> {
-  const [first, accept, prepare] = [namesOf(c('FirstVoters')), textOf(c('AcceptSize')), textOf(c('PrepareSize'))];
+  const first = namesOf(c('FirstVoters'));
+  const accept = plainText(c('AcceptSize'));
+  const prepare = plainText(c('PrepareSize'));
   const replicas = keysOf(s('maxBal')).length;
   if (first.length === 0)
     return { quorum: `A quorum is ${accept} of ${replicas} replicas${accept === prepare ? '' : ` to commit, and ${prepare} to lead`}.` };
-  const proposed = [...itemsOf(s('committed')), ...itemsOf(s('cast')).map((vote) => at(vote, 'val'))].map(textOf);
+  const proposed = [...itemsOf(s('committed')), ...itemsOf(s('cast')).map((vote) => at(vote, 'val'))].map(plainText);
   const changes = keysOf(c('Change'))
     .filter((value) => proposed.includes(value))
     .map((value) => [value, listOf(namesOf(at(c('Change'), value)))] as const);
@@ -169,7 +171,7 @@ export const multiPaxosScene: SceneTable<MultiPaxosVariable | 'snapshot', MultiP
     remark: leadsWithoutVote(s, c) ? 'A replica may lead without being a voter.' : undefined,
     decided: {
       title: 'Committed',
-      entries: itemsOf(s('committed')).map((value, n) => ({ index: n + 1, term: undefined, text: textOf(value), committed: true })),
+      entries: itemsOf(s('committed')).map((value, n) => ({ index: n + 1, term: undefined, text: plainText(value), committed: true })),
     },
   }),
   network: {
@@ -178,19 +180,19 @@ export const multiPaxosScene: SceneTable<MultiPaxosVariable | 'snapshot', MultiP
     sent: (m, c) => {
       const order = itemsOf(c('Order'));
       const owner = order[(numberOf(at(m, 'bal')) - 1) % order.length];
-      return { from: textOf(at(m, 'from') ?? owner), to: [textOf(at(m, 'to'))] };
+      return { from: plainText(at(m, 'from') ?? owner), to: [plainText(at(m, 'to'))] };
     },
   },
 };
 
 function replica(s: Get<MultiPaxosVariable | 'snapshot'>, i: string): ServerScene {
-  const phase = textOf(at(s('phase'), i));
+  const phase = plainText(at(s('phase'), i));
   const commitIndex = numberOf(at(s('commit'), i));
   const covered = numberOf(at(at(s('snapshot'), i), 'slot'));
   const slots = itemsOf(at(s('votes'), i)).map((vote, n) => ({
     index: n + 1,
     term: numberOf(at(vote, 'bal')),
-    text: textOf(at(vote, 'val')),
+    text: plainText(at(vote, 'val')),
     committed: n + 1 <= commitIndex,
   }));
   return {

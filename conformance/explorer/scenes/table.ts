@@ -43,24 +43,24 @@ export function picture<V extends string, C extends string>(table: SceneTable<V,
 export const NOTHING: Value = { kind: 'set', items: [] };
 
 /** The text of a value; strings without their quotes. */
-export function textOf(value: Value | undefined): string {
+export function plainText(value: Value | undefined): string {
   if (value === undefined) return '';
   switch (value.kind) {
     case 'atom':
       return value.text.replace(/^"(.*)"$/, '$1');
     case 'set':
-      return `{${value.items.map(textOf).join(', ')}}`;
+      return `{${value.items.map(plainText).join(', ')}}`;
     case 'sequence':
-      return `⟨${value.items.map(textOf).join(', ')}⟩`;
+      return `⟨${value.items.map(plainText).join(', ')}⟩`;
     case 'record':
-      return value.fields.map(([name, field]) => `${name} ${textOf(field)}`).join(', ');
+      return value.fields.map(([name, field]) => `${name} ${plainText(field)}`).join(', ');
     case 'function':
-      return value.entries.map(([key, entry]) => `${textOf(key)}: ${textOf(entry)}`).join(', ');
+      return value.entries.map(([key, entry]) => `${plainText(key)}: ${plainText(entry)}`).join(', ');
   }
 }
 
 export function numberOf(value: Value | undefined): number {
-  return Number(textOf(value));
+  return Number(plainText(value));
 }
 
 /** The members of a set or a sequence. */
@@ -71,20 +71,20 @@ export function itemsOf(value: Value | undefined): readonly Value[] {
 /** The keys of a function or record, as strings. */
 export function keysOf(value: Value): readonly string[] {
   if (value.kind === 'record') return value.fields.map(([name]) => name);
-  if (value.kind === 'function') return value.entries.map(([key]) => textOf(key));
+  if (value.kind === 'function') return value.entries.map(([key]) => plainText(key));
   return value.kind === 'sequence' ? value.items.map((_, i) => String(i + 1)) : [];
 }
 
 /** Looks up a key in a function, a field in a record, or an index in a sequence. */
 export function at(value: Value | undefined, key: string): Value | undefined {
-  if (value?.kind === 'function') return value.entries.find(([k]) => textOf(k) === key)?.[1];
+  if (value?.kind === 'function') return value.entries.find(([k]) => plainText(k) === key)?.[1];
   if (value?.kind === 'record') return value.fields.find(([name]) => name === key)?.[1];
   return value?.kind === 'sequence' ? value.items[Number(key) - 1] : undefined;
 }
 
 /** The text of a value, or undefined if it is absent or equals `none`. */
 export function unless(none: string, value: Value | undefined): string | undefined {
-  const text = textOf(value);
+  const text = plainText(value);
   return text === none || text === '' ? undefined : text;
 }
 
@@ -97,7 +97,7 @@ export function told(...all: readonly (readonly [name: string, text: string | un
 
 /** The name of an arrow: a message with one of its receivers. */
 function arrowId(message: Value, to: string): string {
-  return `${textOf(message)} > ${to}`;
+  return `${plainText(message)} > ${to}`;
 }
 
 /** The arrows of a message. */
@@ -111,9 +111,19 @@ function messagesOf<V extends string, C extends string>({ network }: SceneTable<
     const { from, to } = network.sent(message, c);
     const fields = (message.kind === 'record' ? message.fields : [])
       .filter(([name]) => name !== 'type' && name !== 'to' && name !== 'from')
-      .map(([name, field]) => [name, textOf(field)] as const);
+      .map(([name, field]) => [name, plainText(field)] as const);
     return to.map(
-      (receiver): MessageScene => ({ id: arrowId(message, receiver), type: textOf(at(message, 'type')), from, to: receiver, fields }),
+      (receiver): MessageScene => ({ id: arrowId(message, receiver), type: plainText(at(message, 'type')), from, to: receiver, fields }),
     );
   });
+}
+
+export function namesOf(set: Value | undefined): readonly string[] {
+  return itemsOf(set).map(plainText).sort();
+}
+
+/** Describes a set of quorums by the size of its smallest one. */
+export function quorumText(quorums: Value, all: number, noun: string): string | undefined {
+  const sizes = itemsOf(quorums).map((quorum) => itemsOf(quorum).length);
+  return sizes.length === 0 ? undefined : `The smallest quorum is ${Math.min(...sizes)} of ${all} ${noun}.`;
 }

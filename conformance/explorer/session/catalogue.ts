@@ -10,7 +10,6 @@ import {
   type Surroundings,
   titleOf,
 } from '../../runner/index.ts';
-import { type JsonNode, parseJson } from '../../traces/index.ts';
 import { folderOf, joined, sourceOf, type Texts } from '../api/host.ts';
 import type { AboutMutant, Library } from '../api/types.ts';
 
@@ -62,11 +61,11 @@ export function mutantOf({ name, catalogue }: Protocol, id: string): Mutant {
 export function listed(texts: Texts): Library['protocols'] {
   return protocols.map((protocol) => {
     const { name, title, binding, catalogue } = protocol;
-    const manifest = manifestOf(texts, binding);
+    const manifest = manifestOf(texts, binding.spec).models;
     const describe = ({ name: model, config }: BoundModel): Library['protocols'][number]['models'][number] => ({
       name: model,
       purpose: purposeOf(texts.get(joined(folderOf(binding.spec), config)) ?? '') ?? '',
-      states: manifest.find((m) => m.config === config)?.states,
+      states: manifest.find((m) => m.config === config)?.distinct,
     });
     return { name, title, models: binding.models.map(describe), mutants: catalogue.mutants.map((m) => aboutMutant(protocol, manifest, m)) };
   });
@@ -74,7 +73,7 @@ export function listed(texts: Texts): Library['protocols'] {
 
 function aboutMutant(
   { binding, catalogue }: Protocol,
-  manifest: readonly Listed[],
+  manifest: Manifest['models'],
   { id, title, why, reports = [], breaks, story, model }: Mutant,
 ): AboutMutant {
   const inFolder = (config: string): string => joined(folderOf(binding.spec), config);
@@ -91,7 +90,7 @@ export function filesOf(
   const folder = folderOf(binding.spec);
   const bound = [...binding.models, ...catalogue.models].find((m) => m.name === model);
   if (bound !== undefined) return { spec: bound.spec ?? binding.spec, config: joined(folder, bound.config) };
-  const other = manifestOf(texts, binding).find((m) => m.name === model);
+  const other = manifestOf(texts, binding.spec).models.find((m) => m.name === model);
   if (other !== undefined) return { spec: specOf(texts, joined(folder, other.config)), config: joined(folder, other.config) };
   throw new Error(`${name} has no model ${model}; there are: ${binding.models.map((m) => m.name).join(', ')}`);
 }
@@ -118,41 +117,18 @@ export function purposeOf(config: string): string | undefined {
   return text === '' ? undefined : text;
 }
 
-/** A model as the manifest of its folder lists it. */
-interface Listed {
-  readonly name: string;
-  readonly config: string;
-  readonly states: number | undefined;
+/** The fields of a built-in manifest that the page reads. */
+interface Manifest {
+  readonly library: readonly string[];
+  readonly models: readonly { readonly name: string; readonly config: string; readonly distinct?: number }[];
 }
 
-function manifestOf(texts: Texts, binding: AnyBinding): readonly Listed[] {
-  const models = member(manifestFile(texts, binding.spec), 'models');
-  return (models?.kind === 'array' ? models.items : []).map((item) => {
-    const [name, config, states] = ['name', 'config', 'distinct'].map((key) => member(item, key));
-    return {
-      name: text(name),
-      config: text(config),
-      states: states?.kind === 'number' ? Number(states.text) : undefined,
-    };
-  });
+function manifestOf(texts: Texts, spec: string): Manifest {
+  return { library: [], models: [], ...JSON.parse(texts.get(joined(folderOf(spec), 'manifest.json')) ?? '{}') };
 }
 
 /** The folders in which to look for modules: the specification's own, and the libraries in its manifest. */
 export function librariesOf(texts: Texts, spec: string): readonly string[] {
   const folder = folderOf(spec);
-  const library = member(manifestFile(texts, spec), 'library');
-  return [folder, ...(library?.kind === 'array' ? library.items.map((item) => joined(folder, text(item))) : [])];
-}
-
-function manifestFile(texts: Texts, spec: string): JsonNode {
-  const path = joined(folderOf(spec), 'manifest.json');
-  return parseJson(texts.get(path) ?? '{}', path);
-}
-
-function member(node: JsonNode, name: string): JsonNode | undefined {
-  return node.kind === 'object' ? node.entries.get(name) : undefined;
-}
-
-function text(node: JsonNode | undefined): string {
-  return node?.kind === 'string' ? node.value : '';
+  return [folder, ...manifestOf(texts, spec).library.map((path) => joined(folder, path))];
 }

@@ -77,7 +77,8 @@ function search(files: SpecTexts, progress: (states: number) => void): Omit<Chec
 }
 
 function counterexampleOf(trace: Trace, property: string, heap: Heap): Counterexample {
-  const [itf, steps] = [itfTraceOf(trace, undefined), cycleLength(trace)];
+  const itf = itfTraceOf(trace, undefined);
+  const steps = cycleLength(trace);
   return {
     itf: writeItfTrace({ ...itf, loop: undefined }, heap),
     cycle: steps === undefined ? undefined : { property, steps, itf: writeItfTrace(itf, heap) },

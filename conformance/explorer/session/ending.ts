@@ -7,9 +7,12 @@ import { excerptOf, marksOf } from './explain.ts';
 import { isWithin, type Machine, type Move, type SpecGuards, type State } from './machine.ts';
 
 /** The most steps that a headline lists, and the most action instances whose guards it evaluates. */
-const [MAX_LISTED, MAX_INSTANCES] = [4, 200];
+const MAX_LISTED = 4;
+const MAX_INSTANCES = 200;
 /** Longer guards, calls and messages are truncated. */
-const [MAX_GUARD, MAX_CALL, MAX_MESSAGE] = [70, 40, 400];
+const MAX_GUARD = 70;
+const MAX_CALL = 40;
+const MAX_MESSAGE = 400;
 
 const NO_MARKS = { servers: [], variables: [] } as const;
 

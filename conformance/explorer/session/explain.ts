@@ -23,9 +23,14 @@ interface LastStep {
 /** The loop rounds that one explanation may spend. It counts work and not time, so that a link shows the same sentence on every machine. */
 const MAX_ROUNDS = 3_000_000;
 /** The limits of what a headline quotes, in characters and in entries. */
-const [MAX_VALUE, MAX_SHORT_FORMULA, MAX_FORMULA, MAX_FACTS_TEXT, MAX_FACTS] = [40, 36, 80, 100, 4];
+const MAX_VALUE = 40;
+const MAX_SHORT_FORMULA = 36;
+const MAX_FORMULA = 80;
+const MAX_FACTS_TEXT = 100;
+const MAX_FACTS = 4;
 /** The most lines that an excerpt shows above the part, and of the part. */
-const [MAX_CONTEXT, MAX_MARKED] = [3, 8];
+const MAX_CONTEXT = 3;
+const MAX_MARKED = 8;
 
 /** Explains why an invariant is false in a state, or an action property in the step to it. It never throws. */
 export function explainViolation(model: Model, property: string, { state, before }: LastStep, scene?: Scene): Failure {
@@ -102,7 +107,9 @@ interface Read extends Entry {
 
 /** Follows an entry's keys. It stops at a key outside the domain, which a formula can mention behind a condition that is false. */
 function readOf(heap: Heap, entry: Entry, { values }: State, { source }: Loc): Read {
-  let [text, value, depth] = [entry.variable.name, values[entry.variable.index] ?? 0, 0];
+  let text = entry.variable.name;
+  let value = values[entry.variable.index] ?? 0;
+  let depth = 0;
   for (const key of entry.keys) {
     if (heap.isSet(value)) return { ...entry, keys: entry.keys.slice(0, depth + 1), text, value: heap.toText(key), isElement: true };
     if (!heap.isFn(value) || !heap.has(heap.domain(value), key)) break;

@@ -12,7 +12,7 @@ import {
   type ValidationResult,
   Validator,
 } from '../../runner/index.ts';
-import { counted } from '../../support/index.ts';
+import { counted, getOrCompute } from '../../support/index.ts';
 import { definitionPlace } from '../api/host.ts';
 import type {
   About,
@@ -166,7 +166,8 @@ export class LogSession implements Session {
   /** Returns the state after `n` lines, with the specification whose heap holds its values. */
   private stateAt(n: number): { readonly spec: Specification; readonly state: readonly number[] } {
     const { events, specification } = this.behaviour;
-    const [next, last] = [events[n], events.at(-1)];
+    const next = events[n];
+    const last = events.at(-1);
     if (next !== undefined) return { spec: next.spec, state: next.from };
     return last === undefined ? { spec: specification, state: specification.initial } : { spec: last.spec, state: last.step.state };
   }
@@ -272,9 +273,7 @@ function flightsOf(events: readonly ExplainedEvent[], keep: readonly string[]): 
       const text = spec.heap.toText(m);
       const sent = { id: String(flights.length), message: treeOf(spec.heap, m), from: n + 1, until: n + 1 + LOST };
       flights.push(sent);
-      const copies = flying.get(text) ?? [];
-      copies.push(sent);
-      flying.set(text, copies);
+      getOrCompute(flying, text, () => []).push(sent);
     }
   }
   return [flights, received];
@@ -352,7 +351,8 @@ export function behaviourOf(
   const noted = (found: LogBehaviour): LogBehaviour => ({ ...found, summary: [found.summary, ...notes].join(' ') });
   for (const [group, constants] of groups.entries()) {
     const specification = new Specification(spec, constants);
-    const [beginning, end]: [ExplainedEvent[], ExplainedEvent[]] = [[], []];
+    const beginning: ExplainedEvent[] = [];
+    const end: ExplainedEvent[] = [];
     let steps = 0;
     const onExplained = (one: ExplainedEvent): void => {
       steps += 1;

@@ -29,6 +29,11 @@ export interface State {
   readonly fpB: number;
 }
 
+/** The fingerprint in hexadecimal, as a link has it. */
+export function fingerprintOf({ fpA, fpB }: State): string {
+  return [fpA, fpB].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('');
+}
+
 /** A step that can be taken, or that one side takes and the other does not. */
 export interface Move<T extends State> {
   readonly name: string;
@@ -166,8 +171,8 @@ export function constantOf(model: Model, name: string): Value {
 
 /** Summarizes how often a guard held and failed. */
 export function resultOf(held: number, failed: number): Guard['result'] {
-  if (held === 0 && failed === 0) return 'not reached';
-  return failed === 0 ? 'holds' : held === 0 ? 'fails' : 'both';
+  if (failed === 0) return held === 0 ? 'not reached' : 'holds';
+  return held === 0 ? 'fails' : 'both';
 }
 
 /** Parses `file:line:col`. */

@@ -11,6 +11,7 @@ import {
   TlaError,
   withPlace,
 } from '../../checker/index.ts';
+import { groupBy } from '../../support/index.ts';
 import { decodeTrace, openTraces } from '../../traces/index.ts';
 import type { Path, TextFile } from '../api/types.ts';
 import { isWithin, type Machine, type State } from './machine.ts';
@@ -127,7 +128,8 @@ export function waysThrough<T extends State>(
   for (let n = 0; n < count; n++) {
     const next = n === 0 ? starts(machine) : ways.flatMap((way) => onwards(machine, way));
     // A recorded behaviour may stutter.
-    const found = distinct(machine, [...ways.filter((way) => isAt(way.state, n)), ...next.filter((way) => isAt(way.state, n))]);
+    const matching = [...ways, ...next].filter((way) => isAt(way.state, n));
+    const found = [...groupBy(matching, (way) => machine.key(way.state)).values()].map(([first]) => first);
     if (found.length === 0) return n;
     ways = found.slice(0, MAX_WAYS);
   }
@@ -166,10 +168,4 @@ function starts<T extends State>(machine: Machine<T>): readonly Reached<T>[] {
 
 function onwards<T extends State>(machine: Machine<T>, from: Reached<T>): readonly Reached<T>[] {
   return machine.moves(from.state).flatMap(({ to }, step) => (to === undefined ? [] : [{ state: to, from, step }]));
-}
-
-function distinct<T extends State>(machine: Machine<T>, ways: readonly Reached<T>[]): readonly Reached<T>[] {
-  const seen = new Map<string, Reached<T>>();
-  for (const way of ways) if (!seen.has(machine.key(way.state))) seen.set(machine.key(way.state), way);
-  return [...seen.values()];
 }

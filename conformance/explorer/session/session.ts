@@ -1,5 +1,6 @@
 /** A session over one subject. It answers the page's requests with the steps of a machine. */
 import { type Model, type Predicate, Random, TlaError, withPlace } from '../../checker/index.ts';
+import { getOrCompute, once } from '../../support/index.ts';
 import type { Cause } from '../api/cause.ts';
 import { differingIn, violatedIn } from '../api/path.ts';
 import type { About, Failure, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from '../api/types.ts';
@@ -14,7 +15,18 @@ import { genericScene } from '../scenes/index.ts';
 import { arrowsOf, NOTHING, type Picture } from '../scenes/table.ts';
 import { endingOf, errorFailure } from './ending.ts';
 import { explainViolation } from './explain.ts';
-import { constantOf, handledMessages, isWithin, loadState, type Machine, type Move, SpecGuards, type State, treeOf } from './machine.ts';
+import {
+  constantOf,
+  fingerprintOf,
+  handledMessages,
+  isWithin,
+  loadState,
+  type Machine,
+  type Move,
+  SpecGuards,
+  type State,
+  treeOf,
+} from './machine.ts';
 import { forbiddenBy, ruleOf } from './rules.ts';
 import { type ModelFiles, predicateOf, recordedWay, search } from './search.ts';
 
@@ -66,7 +78,7 @@ export class OpenSession<T extends State> implements Session {
   private readonly model: Model;
   private readonly known: Map<string, Known<T>> = new Map();
   private readonly constants: Map<string, Value> = new Map();
-  private first: readonly T[] | undefined;
+  private readonly starts: () => readonly T[] = once(() => this.machine.initial());
   /** It is built up front, so that the first step is not slow. */
   private readonly specGuards: SpecGuards;
   private readonly causes: Causes;
@@ -128,11 +140,6 @@ export class OpenSession<T extends State> implements Session {
     return recordedWay(this.machine, this.model, file).path;
   }
 
-  private starts(): readonly T[] {
-    this.first ??= this.machine.initial();
-    return this.first;
-  }
-
   /** Returns the state at the end of a path, using the cache. */
   private at({ initial, steps }: Path): Known<T> {
     const start = this.starts()[initial];
@@ -184,7 +191,7 @@ export class OpenSession<T extends State> implements Session {
     const known = this.at(path);
     const { state } = known;
     const variables = this.about.variables.map((name, i) => ({ name, value: treeOf(this.model.heap, state.values[i] ?? 0) }));
-    const scene = this.scene(variables);
+    const scene = this.picture === undefined ? genericScene(variables) : this.moment(known).scene;
     const judged = this.properties(known);
     const error = [...judged.properties, ...judged.kept].find(({ holds }) => !holds)?.error;
     const failure = error ?? this.failure(known, violatedIn(judged), scene) ?? this.ending(path);
@@ -193,7 +200,7 @@ export class OpenSession<T extends State> implements Session {
     const cause = (): Cause | undefined => this.cause(known, failure);
     return {
       path,
-      fingerprint: [state.fpA, state.fpB].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join(''),
+      fingerprint: fingerprintOf(state),
       variables,
       scene,
       steps: this.steps(known, scene),
@@ -268,7 +275,7 @@ export class OpenSession<T extends State> implements Session {
       return known.scene;
     };
     return {
-      fingerprint: `${state.fpA} ${state.fpB}`,
+      fingerprint: fingerprintOf(state),
       variable,
       constant: this.constant,
       get scene(): Scene {
@@ -281,11 +288,7 @@ export class OpenSession<T extends State> implements Session {
   }
 
   /** Caches constants, because evaluating a definition compiles it. */
-  private readonly constant = (name: string): Value => {
-    const value = this.constants.get(name) ?? constantOf(this.model, name);
-    this.constants.set(name, value);
-    return value;
-  };
+  private readonly constant = (name: string): Value => getOrCompute(this.constants, name, () => constantOf(this.model, name));
 
   private properties({ state, before }: Known<T>): Pick<View, 'properties' | 'kept'> {
     const { program } = this.machine;
@@ -299,13 +302,6 @@ export class OpenSession<T extends State> implements Session {
     loadState(program, before);
     program.assign(state.values);
     return { properties, kept: program.impliedActions.map(judged) };
-  }
-
-  private scene(variables: View['variables']): Scene | undefined {
-    const { picture } = this;
-    if (picture === undefined) return genericScene(variables);
-    const variable = (name: string): Value => variables.find((v) => v.name === name)?.value ?? NOTHING;
-    return picture.draw(variable, this.constant);
   }
 
   private steps({ state, moves }: Known<T>, scene: Scene | undefined): readonly Step[] {

@@ -50,7 +50,8 @@ function draw(run: Run): Board {
     return term > 0 ? { text: String(term), term } : undefined;
   };
   const vote = (name: string): Cell | undefined => {
-    const [text, term] = [unless('None', variableOf(now, 'maxVal', name)), numberOf(variableOf(now, 'maxVBal', name))];
+    const text = unless('None', variableOf(now, 'maxVal', name));
+    const term = numberOf(variableOf(now, 'maxVBal', name));
     const isChosen = now.scene?.decided?.entries.some((entry) => entry.term === term);
     return text === undefined ? undefined : { text, term, note: `ballot ${term}`, mark: isChosen ? 'decided' : undefined };
   };

@@ -2,13 +2,13 @@
 import type { Arrow, Board, Cell, Row } from '../api/story.ts';
 import type { MessageScene, Value } from '../api/types.ts';
 import { CLUSTER } from '../scenes/index.ts';
-import { at, itemsOf, textOf } from '../scenes/table.ts';
+import { at, itemsOf, plainText } from '../scenes/table.ts';
 import { fieldOf, type Run, type Story, variableOf } from './script.ts';
 
 const COLUMNS: readonly string[] = ['s1', 'c1', 's2'];
 
 const machineOf = (run: Run, server: string): Value | undefined => variableOf(run.now, 'machine', server);
-const ordersOf = (run: Run, server: string): readonly string[] => itemsOf(at(machineOf(run, server), 'value')).map(textOf);
+const ordersOf = (run: Run, server: string): readonly string[] => itemsOf(at(machineOf(run, server), 'value')).map(plainText);
 const leaderOf = (run: Run): string => COLUMNS.find((name) => run.server(name).role === 'Leader') ?? '';
 
 function draw(run: Run): Board {
@@ -23,12 +23,13 @@ function draw(run: Run): Board {
     (server: string): Cell | undefined => {
       const entry = variableOf(run.now, 'log', String(index));
       const hasRun = ordersOf(run, server).length >= index - 1;
-      const note = index > (run.server(server).commitIndex ?? 0) ? 'in the log' : hasRun ? 'executed' : 'skipped';
-      return entry && { text: `buy #${textOf(at(entry, 'serial'))}`, term: hasRun ? 1 : undefined, note };
+      const outcome = hasRun ? 'executed' : 'skipped';
+      const note = index > (run.server(server).commitIndex ?? 0) ? 'in the log' : outcome;
+      return entry && { text: `buy #${plainText(at(entry, 'serial'))}`, term: hasRun ? 1 : undefined, note };
     };
   const stored = (server: string): Cell | undefined => {
     const [kept] = itemsOf(at(at(at(machineOf(run, server), 'sessions'), 'c1'), 'responses'));
-    return kept && { text: `order ${textOf(at(kept, 'response'))}`, term: 3, note: `answer to #${textOf(at(kept, 'serial'))}` };
+    return kept && { text: `order ${plainText(at(kept, 'response'))}`, term: 3, note: `answer to #${plainText(at(kept, 'serial'))}` };
   };
   const leader = leaderOf(run);
   return {

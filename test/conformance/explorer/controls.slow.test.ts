@@ -131,7 +131,7 @@ it("the explorer can step through a cluster's trace logs to the last line, even 
   await position(page).toBe(`${steps} of ${steps}`);
   expect(await page.locator('.steps').textContent()).toContain('This is the last line.');
   const rows = page.locator('.board [data-kind=entry]');
-  const newest = Number((await rows.last().locator('th').innerText()).replace('index', ''));
+  const newest = Number((await rows.last().locator('th').textContent())?.replace('index', ''));
   expect(newest, 'the picture shows the end of the logs').toBeGreaterThan(await rows.count());
   expect(await rows.last().locator('.token').count()).toBeGreaterThan(0);
   await button(page, 'Share').click();

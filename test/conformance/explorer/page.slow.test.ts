@@ -192,7 +192,9 @@ describe('a message in flight', () => {
     await page.locator('.handling').getByRole('button', { name: 'UpdateTerm', exact: true }).click();
     await page.getByRole('button', { name: 'Deliver', exact: true }).click();
     await expect.poll(() => rows(page).last().textContent()).toContain('HandleRequestVoteRequest(s2, s1)');
-    await expect.poll(async () => (await labels()).sort()).toEqual(['RequestVoteRequest from s1 to s2', 'RequestVoteResponse from s2 to s1']);
+    await expect
+      .poll(async () => (await labels()).sort())
+      .toEqual(['RequestVoteRequest from s1 to s2', 'RequestVoteResponse from s2 to s1']);
   });
 });
 

@@ -1,7 +1,7 @@
 /** The headlines for snapshots, roles, replies, votes and refinements, at the end of a planted bug's counterexample. */
 import { describe, expect, it } from 'vitest';
 import type { View } from '../../../conformance/explorer/api/types.ts';
-import { at, textOf } from '../../../conformance/explorer/scenes/table.ts';
+import { at, plainText } from '../../../conformance/explorer/scenes/table.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
 import { nodeHost } from './host.ts';
 
@@ -164,7 +164,7 @@ async function viewOf(subject: string, path = CASES.find(([name]) => name === su
 }
 
 function raw({ variables }: View, variable: string, server: string): string {
-  return textOf(at(variables.find(({ name }) => name === variable)?.value, server));
+  return plainText(at(variables.find(({ name }) => name === variable)?.value, server));
 }
 
 describe('a headline', () => {
