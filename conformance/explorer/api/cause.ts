@@ -3,7 +3,7 @@
 export interface Cause {
   /** The first step that a reference, such as the specification, does not allow. Without a reference, no step is blamed. */
   readonly wrong: Refusal | undefined;
-  /** For a failed refinement: why the abstract specification does not allow the last step. */
+  /** For a failed refinement: why the abstract action that resembles the last step does not allow it, if there is such an action. */
   readonly abstract: Refusal | undefined;
   /** The abstract variables before and after the last step. `after` is empty if the value is the same. */
   readonly mapped: readonly { readonly name: string; readonly before: string; readonly after: string }[];

@@ -88,13 +88,15 @@ export class Causes {
     return { wrong, abstract: undefined, mapped: [], title: 'Steps that led to it, and the step in the specification', chain };
   }
 
-  private refinement(last: PathStep, { step }: Event, failure: Failure | undefined): Pick<Cause, 'abstract' | 'mapped'> {
+  private refinement(last: PathStep, { step, label: taken }: Event, failure: Failure | undefined): Pick<Cause, 'abstract' | 'mapped'> {
     const found = failure && this.own.unrefined(last, failure.property);
     if (found === undefined) return { abstract: undefined, mapped: [] };
     const label = found.name === undefined ? 'Next' : truncate(labelOf(found.name), MAX_LABEL);
     const title = `No abstract action allows step ${step}. The nearest is ${label}`;
+    // An action with another name and other effects may be unrelated to the step, and would mislead.
+    const isRelated = found.name?.action === taken.split('(')[0] || found.misses.every(({ changes }) => changes.length === 0);
     return {
-      abstract: { step, label, title, ...reasonsOf(found, 'the abstract action') },
+      abstract: isRelated ? { step, label, title, ...reasonsOf(found, 'the abstract action') } : undefined,
       mapped: found.mapped.map(({ name, before, after }) => ({
         name,
         before: truncate(before, MAX_VALUE),

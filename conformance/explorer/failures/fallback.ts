@@ -6,8 +6,8 @@ import { withRestart } from './events.ts';
 import { type Moment, read, serverIn } from './moment.ts';
 import { actorOf, effectsOf, sentIn } from './step.ts';
 
-/** The variables that the picture already shows. Most properties of the log read where the snapshot ends. */
-const DRAWN = /^(log|votes|state|phase|currentTerm|maxBal|bal|votedFor|snapshot)$/;
+/** The variables that the picture already shows. */
+const DRAWN = /^(log|votes|state|phase|currentTerm|maxBal|bal|votedFor)$/;
 /** The longest value in a note. */
 const MAX_VALUE = 40;
 /** The longest rule in a headline. */
@@ -19,10 +19,11 @@ function valueNotes(now: Moment, reads: NonNullable<Failure['reads']>): readonly
     const [server = '', ...rest] = keys.map(plainText);
     const was = plainText(read(now.before(), variable, server, ...rest));
     const is = plainText(read(now, variable, server, ...rest));
-    if (serverIn(now, server) === undefined || is === '' || is.length > MAX_VALUE) return [];
+    if (serverIn(now, server) === undefined || DRAWN.test(variable) || is === '' || is.length > MAX_VALUE) return [];
     const name = `${variable}${rest.map((key) => `[${key}]`).join('')}`;
     if (was !== '' && was !== is) return [{ server, text: `changed its ${name} from ${was} to ${is}` }];
-    return DRAWN.test(variable) ? [] : [{ server, text: `has ${name} = ${is}` }];
+    // Most properties of the log read where the snapshot ends.
+    return variable === 'snapshot' ? [] : [{ server, text: `has ${name} = ${is}` }];
   });
 }
 
@@ -39,8 +40,8 @@ function headlineOf(
   // If the rule has several sentences, its first one may still hold.
   if (rule.length > MAX_RULE || rule.includes('. ')) return { sentence, detail: `The rule: ${rule}.` };
   const clause = rule.replace(/^[A-Z](?=[a-z]*[ ,])/, (letter) => letter.toLowerCase());
-  const culprit = actor === undefined ? 'This state breaks' : `${actor} broke`;
-  return { sentence: `${culprit} the rule that ${clause}`, detail: `${sentence}.` };
+  const subject = actor === undefined ? 'This state' : `A step of ${actor}`;
+  return { sentence: `${subject} breaks the rule that ${clause}`, detail: `${sentence}.` };
 }
 
 /**

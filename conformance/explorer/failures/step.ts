@@ -18,11 +18,13 @@ export function sentIn(now: Moment): readonly MessageScene[] {
   return now.scene.messages.filter(({ id }) => !known.has(id));
 }
 
-/** The server that took the last step. If the action names none, it is the first server that changed. */
+/** The server that took the last step. If the action names none, it is the first server that changed or sent a message. */
 export function actorOf(now: Moment): string | undefined {
   const before = now.before();
   const hasChanged = (server: ServerScene): boolean => JSON.stringify(server) !== JSON.stringify(serverIn(before, server.name));
-  return before && (serverIn(now, now.actor ?? '') ?? now.scene.servers.find(hasChanged))?.name;
+  return (
+    before && (serverIn(now, now.actor ?? '') ?? now.scene.servers.find(hasChanged) ?? serverIn(now, sentIn(now)[0]?.from ?? ''))?.name
+  );
 }
 
 /** The visible effects of the last step, the most telling one first. */

@@ -53,7 +53,6 @@ export function withReported(view: View, reported: Reported | undefined): View {
     ...(detail === undefined ? {} : { detail }),
     servers,
     variables: [],
-    notes: servers.map((server) => ({ server, text: `${call?.action} differs here` })),
   };
   return { ...view, failure, cause };
 }

@@ -50,12 +50,12 @@ function subjectOf(module: string, config = CONFIG): SpecSubject {
   return { kind: 'spec', module: 'Lock.tla', config: 'Lock.cfg', files };
 }
 
-/** Takes the steps of RUN by their innermost names. */
-async function endOf(subject: SpecSubject): Promise<View> {
+/** Takes the steps by their innermost names. */
+async function endOf(subject: SpecSubject, run = RUN): Promise<View> {
   const library = await createLibrary({ specifications: async () => new Map(), code: async () => new Map() });
   const session = await library.open(subject);
   let view = await session.view({ initial: 0, steps: [] });
-  for (const name of RUN) {
+  for (const name of run) {
     const names = view.steps.map((step) => step.inner ?? step).map(({ action, parameters }) => [action, ...parameters].join(' '));
     expect(names).toContain(name);
     view = await session.view({ initial: 0, steps: [...view.path.steps, names.indexOf(name)] });
@@ -108,6 +108,17 @@ describe('the cause of a failure', () => {
     const { cause } = await endOf(subjectOf(UNGUARDED, `INIT Init NEXT Next PROPERTY ${property}`));
     expect(cause?.mapped).toEqual([{ name: 'inside', before: '{1}', after: '{1, 2}' }]);
     expect(cause?.abstract).toMatchObject({ step: 7, label: 'Acquire(2)', summary: 'is taken although inside = {} is false' });
+  });
+
+  it.for([
+    ['Enter', undefined],
+    ['Acquire', 'Acquire(1)'],
+  ] as const)('an abstract action with other effects is named only if the step %s has its name', async ([name, label]) => {
+    const module = UNGUARDED.replace('pc[c] = "in"}', 'pc[1] = "in" /\\ pc[2] = "in"}').replaceAll('Enter', name);
+    const run = RUN.map((step) => step.replace('Enter', name));
+    const { cause } = await endOf(subjectOf(module, 'INIT Init NEXT Next PROPERTY Refines'), run);
+    expect(cause?.mapped).toEqual([{ name: 'inside', before: '{}', after: '{1, 2}' }]);
+    expect(cause?.abstract?.label).toBe(label);
   });
 
   it('a step that the interpreter cannot evaluate leaves the failure without a cause', async () => {

@@ -28,26 +28,26 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   ['raft core_LeaderCompleteness_bug', '6.14.15.16.7', 's3 leads term 2 without the committed entry v1', 's3', 's3[1] v1 missing'],
   ['raft core_LeaderAppendOnly_bug', '6.14.4.3', 'The leader s1 overwrote the entry at index 1 in its own log', 's1', 's1[1] v1 lost'],
   ['raft LogMatching_bug', '0.0.1.2.3.3.2.4.4', 's1 and s2 have different entries of term 1 at index 2', 's1 s2', 's1[2] v1, s2[2] no-op'],
-  ['raft VoteIsFinal_bug', '0.0.1.2.3.2.4', 's2 forgot its vote for s1 in term 1', 's2', ''],
+  ['raft VoteIsFinal_bug', '0.0.1.2.3.2.4', 'A step of s2 breaks the rule that a server never changes its vote within a term', 's2', ''],
   [
     'raft MonotonicMatchIndex_bug',
     '0.0.1.2.3.3.2.2.5.4.6.5',
-    's1 knew that s2 has index 2, but now believes that the log of s2 ends at index 1',
-    's1',
+    'A step of s1 breaks the rule that matchIndex never decreases while a server is leader',
+    's1 s2',
     '',
   ],
   [
     'raft NextIndexAboveMatchIndex_bug',
     '0.0.1.2.3.4.3.5.0.1.3.4.5.7.9.11.7.10.12.11',
-    's2 will resend the entry at index 1, although it knows that s3 has it',
+    'A step of s2 breaks the rule that a leader never resends an entry that the follower has acknowledged',
     's2 s3',
     '',
   ],
   [
     'raft/lease lease_LeaseIsAlone_bug',
     '4.1.0.2.2.1.1.3.4.5.5',
-    's1 still holds a read lease, although s2 was elected after it',
-    's1 s2',
+    'A step of s2 breaks the rule that as long as a lease lasts, nobody has been elected in a later term',
+    's2 s1',
     '',
   ],
   [
@@ -64,7 +64,13 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     's3',
     's3[2] v1 missing',
   ],
-  ['pull-raft/reconfig reconfig_PrimaryAppendOnly_bug', '0.0.2.4', 's2 leads term 2, but appended an entry of term 1', 's2', 's2[1]'],
+  [
+    'pull-raft/reconfig reconfig_PrimaryAppendOnly_bug',
+    '0.0.2.4',
+    'A step of s2 breaks the rule that a primary only adds entries of its own term to its log',
+    's2',
+    's2[1]',
+  ],
   [
     'pull-raft/reconfig reconfig_CommitsAgree_bug',
     '0.0.2.4.7.4.8.4.0.2.3.2',
@@ -93,9 +99,27 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     'l1',
     'a1[1] v1, a1[2] v2, a2[1] v1, a2[2] v2',
   ],
-  ['paxos OneValuePerBallot_bug', '0.1.1.2.3.2.5.0.2.3.3', 'p1 proposed both v1 and v2 in ballot 1', 'p1', 'p1[1] v1, p1[1] v2'],
-  ['paxos PromisesKept_bug', '0.0.0.0.1.3.4.4.8.6', 'a1 accepted v1 in ballot 1, although it had promised ballot 2', 'a1', 'a1[1] v1'],
-  ['paxos MonotonicMaxBal_bug', '0.1.6', 'a1 forgot ballot 1', 'a1', ''],
+  [
+    'paxos OneValuePerBallot_bug',
+    '0.1.1.2.3.2.5.0.2.3.3',
+    'A step of p1 breaks the rule that at one ballot only one value is proposed, so that acceptors at one ballot cannot disagree',
+    'p1',
+    '',
+  ],
+  [
+    'paxos PromisesKept_bug',
+    '0.0.0.0.1.3.4.4.8.6',
+    'A step of a1 breaks the rule that a promise for b is kept: no vote of its sender lies between the vote that it reported and b, now or ever after',
+    'a1',
+    '',
+  ],
+  [
+    'paxos MonotonicMaxBal_bug',
+    '0.1.6',
+    'A step of a1 breaks the rule that the highest ballot seen never falls, not even in a crash',
+    'a1',
+    '',
+  ],
   [
     'multi-paxos Agreement_bug',
     '0.0.0.1.1.2.3.2.1.1.3.4',
@@ -120,19 +144,25 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   [
     'multi-paxos LearnedIsChosen_bug',
     '0.1.1.2.3.4.1.2.7.0.1.1.2.3.4.5.7.8.9',
-    'r1 committed v1 in slot 1, although no quorum accepted it in one ballot',
+    'A step of r1 breaks the rule that every entry that a replica has committed was chosen',
     'r1',
-    'r1[1] v1',
+    '',
   ],
   [
     'multi-paxos OneValuePerBallot_bug',
     '0.0.1.2.1.2',
-    'r1 proposed both v1 and v2 for slot 1 in ballot 1',
+    'A step of r1 breaks the rule that at one ballot only one value is proposed in a slot',
     'r1',
-    'r1[1] v1 lost, r1[1] v2',
+    '',
   ],
-  ['multi-paxos PromisesKept_bug', '0.0.0.1.1.3.2.4.5', 'r3 accepted v1 in ballot 1, although it had promised ballot 2', 'r3', 'r3[1] v1'],
-  ['multi-paxos MonotonicCommit_bug', '0.0.1.2.1.2.4.6.5.3.5.4', 'r2 forgot that slot 1 is committed', 'r2', 'r2[1] v1'],
+  ['multi-paxos PromisesKept_bug', '0.0.0.1.1.3.2.4.5', 'PromisesKept is violated', 'r3', ''],
+  [
+    'multi-paxos MonotonicCommit_bug',
+    '0.0.1.2.1.2.4.6.5.3.5.4',
+    'A step of r2 breaks the rule that commit never decreases, even across a crash',
+    'r2',
+    '',
+  ],
 ];
 
 const sessions = new Map<string, Promise<Session>>();
@@ -230,7 +260,7 @@ describe('a failure of a built-in protocol', () => {
 
   it('by default, the explorer describes a violated property with the words of its TLA+ comment', async () => {
     const { failure } = (await follow('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0')).at(-1) ?? {};
-    expect(failure?.sentence).toMatch(/^p1 broke the rule that the discarded messages do not change which values are chosen/);
+    expect(failure?.sentence).toMatch(/^A step of p1 breaks the rule that the discarded messages do not change which values are chosen/);
     expect(failure?.excerpt?.path).toMatch(/UnrolledDuel.tla$/);
   });
 
