@@ -23,19 +23,24 @@ export interface Automaton {
   readonly accepting: readonly (readonly boolean[])[];
 }
 
+function operandsOf(f: Formula): readonly Formula[] {
+  if ('parts' in f) return f.parts;
+  return 'body' in f ? [f.body] : [];
+}
+
+/** A formula and all formulas within it, outermost first. */
+export function subformulas(f: Formula): readonly Formula[] {
+  return [f, ...operandsOf(f).flatMap(subformulas)];
+}
+
+/** Splits a formula at these connectives, for example into its conjuncts. */
+export function splitAt(f: Formula, ...connectives: readonly ('and' | 'or')[]): readonly Formula[] {
+  return 'parts' in f && connectives.includes(f.k) ? f.parts.flatMap((part) => splitAt(part, ...connectives)) : [f];
+}
+
 /** Whether a formula depends only on the current step. */
 export function isImmediate(f: Formula): boolean {
-  switch (f.k) {
-    case 'const':
-    case 'atom':
-      return true;
-    case 'and':
-    case 'or':
-      return f.parts.every(isImmediate);
-    case 'always':
-    case 'eventually':
-      return false;
-  }
+  return f.k !== 'always' && f.k !== 'eventually' && operandsOf(f).every(isImmediate);
 }
 
 /** A node under construction, with its unprocessed formulas and its obligations for this step and the next. */
@@ -67,12 +72,13 @@ export function automatonOf(formula: Formula): Automaton {
   };
   const initial = nodesFor([formula]);
   for (let n = 0; n < drafts.length; n++) nextOf[n] = nodesFor([...(drafts[n]?.next.values() ?? [])]);
-  const promises = eventualitiesOf(formula);
+  const eventualities = subformulas(formula).filter((f) => f.k === 'eventually');
+  const promises = new Map(eventualities.map((f) => [keyOf(f), keyOf(f.body)]));
   return {
     nodes: drafts.map((d, n) => ({ must: d.must, next: nextOf[n] ?? [], isFree: d.now.size === 0 })),
     initial,
     // A node is accepting for `<>g` if it does not require `<>g`, or if g holds in it.
-    accepting: promises.map((p) => drafts.map((d) => !d.now.has(keyOf(p)) || d.now.has(keyOf(p.body)))),
+    accepting: [...promises].map(([promise, body]) => drafts.map((d) => !d.now.has(promise) || d.now.has(body))),
   };
 }
 
@@ -100,33 +106,11 @@ function expand(draft: Draft): readonly Draft[] {
   }
 }
 
-/** The subformulas `<>g`. */
-function eventualitiesOf(formula: Formula): readonly (Formula & { readonly k: 'eventually' })[] {
-  const found = new Map<string, Formula & { readonly k: 'eventually' }>();
-  const visit = (f: Formula): void => {
-    if (f.k === 'eventually') found.set(keyOf(f), f);
-    if (f.k === 'and' || f.k === 'or') f.parts.forEach(visit);
-    if (f.k === 'always' || f.k === 'eventually') visit(f.body);
-  };
-  visit(formula);
-  return [...found.values()];
-}
-
 /** A unique key for a formula. */
-function keyOf(f: Formula): string {
-  switch (f.k) {
-    case 'const':
-      return String(f.value);
-    case 'atom':
-      return `${f.negated ? '!' : ''}${f.atom}`;
-    case 'and':
-    case 'or':
-      return `${f.k}(${f.parts.map(keyOf).join(',')})`;
-    case 'always':
-      return `[](${keyOf(f.body)})`;
-    case 'eventually':
-      return `<>(${keyOf(f.body)})`;
-  }
+function keyOf(f: Formula, atomKey?: (atom: Formula) => string): string {
+  if (f.k === 'const') return String(f.value);
+  if (f.k === 'atom') return atomKey?.(f) ?? `${f.negated ? '!' : ''}${f.atom}`;
+  return `${f.k}(${operandsOf(f).map((part) => keyOf(part, atomKey))})`;
 }
 
 // Disjunctive normal form.
@@ -158,53 +142,16 @@ export function casesOf(f: Formula): readonly Case[] | undefined {
   }
 }
 
-/** The conditions on the final cycle of a behaviour: every step satisfies `always`, and each formula in `often` holds for at least one step. */
-export interface ErrorModel {
-  readonly always: readonly Formula[];
-  readonly often: readonly Formula[];
-}
-
-/** A group of cases that differ only in their conditions on the final cycle. */
-export interface Branch {
-  readonly temporal: readonly Formula[];
-  readonly models: readonly ErrorModel[];
-}
-
-/** The branches of a formula, which TLC checks one after another; undefined where there are too many cases. */
-export function branchesIn(formula: Formula): readonly Branch[] | undefined {
-  const places = new Map<Formula, number>();
-  const branches = new Map<string, { readonly temporal: readonly Formula[]; readonly models: ErrorModel[] }>();
-  const cases = casesOf(formula);
-  for (const one of cases ?? []) {
-    const temporal = one.filter((f) => !isOfCycles(f));
-    const key = temporal.map((f) => placedKey(f, places)).join(';');
-    const branch = branches.get(key) ?? { temporal, models: [] };
-    branches.set(key, branch);
-    const ofCycles = (k: Formula['k']): readonly Formula[] => one.flatMap((f) => (f.k === k && isOfCycles(f) ? bodyWithin(f) : []));
-    branch.models.push({ always: ofCycles('eventually'), often: ofCycles('always') });
-  }
-  return cases && [...branches.values()];
-}
-
-/** `P` of `[]<>P` and of `<>[]P`. */
-function bodyWithin(f: Formula): readonly Formula[] {
-  return 'body' in f && 'body' in f.body ? [f.body.body] : [];
-}
-
-/** As in TLC, each occurrence of an atom gets its own key. */
-function placedKey(f: Formula, places: Map<Formula, number>): string {
-  switch (f.k) {
-    case 'const':
-      return String(f.value);
-    case 'atom':
-      places.set(f, places.get(f) ?? places.size);
-      return `${places.get(f)}`;
-    case 'and':
-    case 'or':
-      return `${f.k}(${f.parts.map((part) => placedKey(part, places)).join(',')})`;
-    default:
-      return `${f.k}(${placedKey(f.body, places)})`;
-  }
+/** Counts TLC's branches of a formula: the groups of cases that differ only in their conditions on cycles. Undefined if there are too many cases. */
+export function countBranches(formula: Formula): number | undefined {
+  // TLC treats each occurrence of an atom as another atom.
+  const occurrences = new Map<Formula, number>();
+  const occurrenceKey = (atom: Formula): string => {
+    if (!occurrences.has(atom)) occurrences.set(atom, occurrences.size);
+    return String(occurrences.get(atom));
+  };
+  const keys = casesOf(formula)?.map((one) => keyOf({ k: 'and', parts: one.filter((f) => !isOfCycles(f)) }, occurrenceKey));
+  return keys && new Set(keys).size;
 }
 
 /**
@@ -236,12 +183,14 @@ function joined(parts: readonly (readonly Case[] | undefined)[]): readonly Case[
 }
 
 /** Whether a formula has the form `[]<>P` or `<>[]P`, which does not depend on any finite prefix. */
-export function isOfCycles(f: Formula): boolean {
-  if (f.k !== 'always' && f.k !== 'eventually') return false;
-  const { body } = f;
-  return body.k === (f.k === 'always' ? 'eventually' : 'always') && !isTemporal(body.body);
+function isOfCycles(f: Formula): boolean {
+  return infinitelyOften(f) !== undefined || inTheEndAlways(f) !== undefined;
 }
 
-function isTemporal(f: Formula): boolean {
-  return f.k === 'and' || f.k === 'or' ? f.parts.some(isTemporal) : f.k === 'always' || f.k === 'eventually';
+export function infinitelyOften(f: Formula): Formula | undefined {
+  return f.k === 'always' && f.body.k === 'eventually' && isImmediate(f.body.body) ? f.body.body : undefined;
+}
+
+export function inTheEndAlways(f: Formula): Formula | undefined {
+  return f.k === 'eventually' && f.body.k === 'always' && isImmediate(f.body.body) ? f.body.body : undefined;
 }

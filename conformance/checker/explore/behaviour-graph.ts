@@ -344,12 +344,6 @@ export class BehaviourGraph {
     for (const f of formulas) if (!this.satisfies(f, state, step)) return false;
     return true;
   }
-
-  /** Whether a formula without temporal operators depends only on the state, not on the step. */
-  isOfState(f: Formula): boolean {
-    if (f.k === 'atom') return this.tests[this.testOf[f.atom] ?? 0]?.kind === 'state';
-    return f.k === 'const' || ('parts' in f && f.parts.every((part) => this.isOfState(part)));
-  }
 }
 
 /** Intersects or unites `words` with every `stride`th word of `other`, whose bits in `flip` are inverted. */

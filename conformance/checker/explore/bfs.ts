@@ -6,7 +6,6 @@ import type { ActionCoverage } from '../compile/actions/guards.ts';
 import { compileProgram, type Program } from '../compile/program/program.ts';
 import { withoutProperties } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
-import type { Permutation } from '../values/heap.ts';
 import { Expander, type ExpandOptions, limitReached, type Stop } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { behaviourOf, traceOf } from './paths.ts';
@@ -16,14 +15,6 @@ import { collisionProbability, Frontier, Visited } from './visited.ts';
 
 /** Whether to look for cycles that violate a temporal property after the search. */
 export type CyclesLookedFor = 'at the end' | 'never';
-
-/** How TLC identifies a state: the order of its variables, and the symmetry. */
-export interface TlcStates {
-  /** The numbers of the variables, in TLC's order. */
-  readonly variables: readonly number[];
-  /** States that one of these permutations maps to each other count as one. */
-  readonly symmetry?: readonly Permutation[];
-}
 
 export interface SearchOptions extends ExpandOptions {
   /** Stop, incomplete, when more distinct states than this were found. */
@@ -35,8 +26,6 @@ export interface SearchOptions extends ExpandOptions {
   readonly onViolation?: ((stop: Stop, trace: Trace | undefined) => void) | undefined;
   readonly countDegrees?: boolean | undefined;
   readonly cycles?: CyclesLookedFor | undefined;
-  /** If given, a violated temporal property gets the counterexample that TLC would show. */
-  readonly showAsTlc?: TlcStates | undefined;
   /** Called once the initial states have been computed without a violation. */
   readonly onInitial?: ((found: { readonly generated: number; readonly distinct: number }) => void) | undefined;
 }

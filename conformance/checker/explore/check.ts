@@ -61,8 +61,8 @@ export interface CheckOptions {
   readonly countDegrees?: boolean;
   /** When to look for cycles. By default, that happens periodically and at the end. */
   readonly cycles?: SearchOptions['cycles'];
-  /** If given, a violated temporal property gets the counterexample that TLC would show. The default is a shortest path to a cycle. */
-  readonly showAsTlc?: SearchOptions['showAsTlc'];
+  /** Has no effect. It once selected the same temporal counterexample as TLC. @deprecated */
+  readonly showAsTlc?: object | undefined;
   /** Called when the assumptions hold and the search starts. `onInitial` follows once the initial states are known, unless threads check only safety. */
   readonly onSearch?: () => void;
   readonly onInitial?: SearchOptions['onInitial'];
@@ -113,21 +113,20 @@ function* withAllStates(model: Model, options: Settings, explore: Explore | unde
   const { run, liveness } = model;
   const view = joiningView(model);
   const plain = { ...model, postconditions: [] };
-  const { coverage: _, onInitial: __, witness: ___, onViolation: ____, showAsTlc, ...others } = options;
+  const { coverage: _, onInitial: __, witness: ___, onViolation: ____, ...others } = options;
   // The first search has already printed the output.
   const again = { ...others, onPrint: () => {} };
   const ended = (result: CheckResult): CheckResult =>
     withPostconditions(model, { ...result, seconds: seconds() }, seconds, options.onPrint);
   // As in TLC, a violating path of merged states ends this search. The code below checks whether the path is real.
-  let joined = yield* explored(plain, { ...options, cycles: 'never', showAsTlc: undefined }, explore, seconds);
+  let joined = yield* explored(plain, { ...options, cycles: 'never' }, explore, seconds);
   const isMet = joined.verdict === 'safety' && liveness.some(({ name }) => name === joined.property);
   if (!isMet && (!joined.complete || joined.verdict !== 'ok')) return ended(joined);
   let { statistics } = run;
   const { maxStates = Infinity } = options;
   const limit = view === undefined ? maxStates : Math.min(maxStates, Math.max(BEHIND_VIEW, TIMES_VIEW * joined.distinct));
-  const asTlc = showAsTlc && view === undefined ? { showAsTlc: { ...showAsTlc, symmetry: permutationsOf(model) } } : {};
   const apart = { ...plain, symmetry: undefined, view: view === undefined ? model.view : undefined };
-  let all = yield* explored(apart, { ...again, ...asTlc, maxStates: limit }, explore, seconds);
+  let all = yield* explored(apart, { ...again, maxStates: limit }, explore, seconds);
   if (all.verdict === 'incomplete' && limit < maxStates) {
     run.warn('view', `Temporal properties were judged on states that are the same to VIEW ${view?.name}: there is no end of the others`);
     all = yield* amongViews(explored(plain, again, explore, seconds));
@@ -167,7 +166,6 @@ function* explored(model: Model, options: Settings, explore: Explore | undefined
     onViolation: options.onViolation,
     countDegrees: options.countDegrees,
     cycles: options.cycles,
-    showAsTlc: options.showAsTlc,
     onInitial: options.onInitial,
   };
   // A restart with another layout would report steps twice.

@@ -7,13 +7,11 @@ import { compileProgram } from '../compile/program/program.ts';
 import type { Formula } from '../compile/program/temporal.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
-import { automatonOf, branchesIn, decidedEarly, isImmediate } from './automaton.ts';
+import { automatonOf, decidedEarly, countBranches, infinitelyOften, inTheEndAlways, splitAt, subformulas } from './automaton.ts';
 import { type BehaviourGraph, type EdgeSet, joinWords, set } from './behaviour-graph.ts';
 import { type Demands, type Digraph, fairComponents } from './fair-components.ts';
 import type { InParts } from './parts.ts';
 import { type Lasso, Product } from './product.ts';
-
-export type { Lasso };
 
 export const TRUE: Formula = { k: 'const', value: true };
 
@@ -48,7 +46,7 @@ export class FairBehaviours {
 
   /** Whether a fair behaviour satisfies the formula. Each disjunct is asked on its own, which keeps the automata small. */
   *allow(formula: Formula): InParts<boolean> {
-    for (const one of disjuncts(formula)) if (yield* this.answer(questionOf([one]))) return true;
+    for (const one of splitAt(formula, 'or')) if (yield* this.answer(questionOf([one]))) return true;
     return false;
   }
 
@@ -160,7 +158,7 @@ export function isTrueOf(graph: BehaviourGraph, { prefix, cycle }: Lasso, formul
 function questionOf(formulas: readonly Formula[]): Question {
   const conditions: Condition[] = [];
   const others: Formula[] = [];
-  for (const f of formulas.flatMap(conjuncts)) {
+  for (const f of splitAt(conjunction(formulas), 'and')) {
     const condition = conditionOf(f);
     if (condition === undefined) others.push(f);
     else conditions.push(condition);
@@ -174,14 +172,6 @@ function conjunction(parts: readonly Formula[]): Formula {
 
 function isConstant(f: Formula, value: boolean): boolean {
   return f.k === 'const' && f.value === value;
-}
-
-function disjuncts(f: Formula): readonly Formula[] {
-  return f.k === 'or' ? f.parts.flatMap(disjuncts) : [f];
-}
-
-function conjuncts(f: Formula): readonly Formula[] {
-  return f.k === 'and' ? f.parts.flatMap(conjuncts) : [f];
 }
 
 function conditionOf(f: Formula): Condition | undefined {
@@ -200,15 +190,7 @@ function conditionOf(f: Formula): Condition | undefined {
     else return undefined;
   }
   const [q] = unless;
-  return q === undefined ? { often: TRUE, then: { k: 'or', parts: then } } : { often: negation(q), then: { k: 'or', parts: then } };
-}
-
-function infinitelyOften(f: Formula): Formula | undefined {
-  return f.k === 'always' && f.body.k === 'eventually' && isImmediate(f.body.body) ? f.body.body : undefined;
-}
-
-function inTheEndAlways(f: Formula): Formula | undefined {
-  return f.k === 'eventually' && f.body.k === 'always' && isImmediate(f.body.body) ? f.body.body : undefined;
+  return { often: q === undefined ? TRUE : negation(q), then: { k: 'or', parts: then } };
 }
 
 /** The negation of a formula without temporal operators. */
@@ -233,24 +215,14 @@ export function branchesOf(model: Model): number | undefined {
   const { temporal } = program;
   if (temporal === undefined) return undefined;
   const wrong: Formula = { k: 'or', parts: temporal.negated.map(({ formula }) => formula) };
-  return branchesIn({ k: 'and', parts: [...temporal.fairness, wrong] })?.length;
+  return countBranches({ k: 'and', parts: [...temporal.fairness, wrong] });
 }
 
 /** Whether only a cycle can violate this property. For other properties, a finite path is a counterexample. */
 export function isViolatedByCycles(model: Model, property: string): boolean {
   const { temporal } = compileProgram(model, plainLayout(model.module), { temporal: true });
   const formula = temporal?.negated.find(({ name }) => name === property)?.formula;
-  return formula === undefined || partsOf(formula).some((f) => infinitelyOften(f) !== undefined || promisesForEver(f));
-}
-
-function partsOf(f: Formula): readonly Formula[] {
-  return f.k === 'and' || f.k === 'or' ? f.parts.flatMap(partsOf) : [f];
-}
-
-/** Whether the formula contains [] inside <>. */
-function promisesForEver(f: Formula): boolean {
-  const hasAlways = (part: Formula): boolean =>
-    part.k === 'always' || (part.k === 'eventually' ? hasAlways(part.body) : partsOf(part).some((one) => one !== part && hasAlways(one)));
-  if (f.k === 'and' || f.k === 'or') return f.parts.some(promisesForEver);
-  return f.k === 'eventually' ? hasAlways(f.body) : f.k === 'always' && promisesForEver(f.body);
+  if (formula === undefined) return true;
+  const promisesForEver = (f: Formula): boolean => f.k === 'eventually' && subformulas(f).some(({ k }) => k === 'always');
+  return splitAt(formula, 'and', 'or').some((f) => infinitelyOften(f) !== undefined) || subformulas(formula).some(promisesForEver);
 }

@@ -1,7 +1,7 @@
 /** Rebuilds the states of a trace from the fingerprints that a search has recorded. */
 import type { Program, Sink } from '../compile/program/program.ts';
 import { all, fingerprintOf, type Stop } from './expand.ts';
-import type { Lasso } from './liveness.ts';
+import type { Lasso } from './product.ts';
 import type { ActionLabel, Trace } from './result.ts';
 import { Canonical } from './symmetry.ts';
 

@@ -1,6 +1,6 @@
 /** Decides whether a small formula of temporal logic is contradictory, whatever its atoms mean. A formula that is too large counts as satisfiable. */
 import { both, either, type Formula } from '../compile/program/temporal.ts';
-import { type Automaton, automatonOf, casesOf, isImmediate } from './automaton.ts';
+import { type Automaton, automatonOf, casesOf, isImmediate, subformulas } from './automaton.ts';
 
 /** An automaton is exponential in the number of temporal operators, and the search for truth values in the number of atoms. */
 const MAX_OPERATORS = 8;
@@ -22,8 +22,7 @@ export function atomsIn(f: Formula): readonly number[] {
 }
 
 function operatorsIn(f: Formula): number {
-  if ('parts' in f) return f.parts.reduce((sum, part) => sum + operatorsIn(part), 0);
-  return 'body' in f ? 1 + operatorsIn(f.body) : 0;
+  return subformulas(f).filter((part) => 'body' in part).length;
 }
 
 function hasSolution(f: Formula, budget: { guesses: number }): boolean {

@@ -10,11 +10,11 @@ import { decidedEarly } from './automaton.ts';
 import { BehaviourGraph, GrowingRuns } from './behaviour-graph.ts';
 import type { Explored, SearchOptions } from './bfs.ts';
 import type { Stop } from './expand.ts';
-import { FairBehaviours, isTrueOf, type Lasso, TRUE, violationWithin } from './liveness.ts';
+import { FairBehaviours, isTrueOf, TRUE, violationWithin } from './liveness.ts';
 import { type InParts, whole } from './parts.ts';
 import { lassoTrace } from './paths.ts';
 import type { CheckResult } from './result.ts';
-import { counterexampleOfTlc } from './tlc-counterexample.ts';
+import { type Lasso } from './product.ts';
 
 /** A VIEW that reads TLCGet("level"), as in TLC's trace files, tells equal states apart. A search without it would lose behaviours. */
 export function joiningView(model: Model): Model['view'] {
@@ -50,13 +50,7 @@ export function* withLiveness(
   const fair = result.verdict === 'ok' && options.cycles !== 'never' ? yield* judge.judge(roots) : undefined;
   const { found } = judge;
   if (found !== undefined) {
-    const { name } = found;
-    const isPath = !('prefix' in found.behaviour);
-    const shown =
-      isPath || result.complete
-        ? counterexampleOfTlc(program, { roots, distinct: search.distinct }, { ...options, graph, audit: undefined }, isPath)
-        : undefined;
-    const behaviour = shown === undefined ? found.behaviour : isPath ? shown.prefix : shown;
+    const { name, behaviour } = found;
     if (joiningView(program.model) !== undefined && 'prefix' in behaviour) {
       // With merged states, the cycle is real only if it can be repeated.
       const { prefix, cycle } = behaviour;
@@ -65,9 +59,7 @@ export function* withLiveness(
     }
     const trace = lassoTrace(program, behaviour, (numbers) => search.behaviour(numbers));
     const whole = 'prefix' in behaviour ? behaviour : { prefix: behaviour, cycle: [] };
-    const alike = temporal.negated
-      .filter((one) => (one.name === name && shown === undefined) || isTrueOf(graph, whole, one.formula))
-      .map((one) => one.name);
+    const alike = temporal.negated.filter((one) => one.name === name || isTrueOf(graph, whole, one.formula)).map((one) => one.name);
     const more = alike.length > 1 ? { properties: [...new Set(alike)] } : {};
     const violation = { ...violationOf(alike[0] ?? name, 'prefix' in behaviour), ...more, trace };
     return { ...result, ...(result.verdict === 'deadlock' ? { besides: violation } : violation) };

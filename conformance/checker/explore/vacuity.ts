@@ -15,6 +15,7 @@ import { textAt } from './explain.ts';
 import type { VacuityWarning } from './result.ts';
 import { atomsIn, isContradictory } from './satisfiable.ts';
 import { permutationsOf } from './symmetry.ts';
+import { splitAt } from './automaton.ts';
 
 /** Longer expressions are truncated in a message. */
 const MAX_TEXT = 80;
@@ -48,9 +49,9 @@ const TRIVIAL = {
 function trivialKind(g: Gen, immediate: readonly X[], temporal: readonly X[], enabled: ReadonlySet<X>): keyof typeof TRIVIAL | undefined {
   const logic = new Logic(g, enabled);
   if (!immediate.every((x) => logic.everyNegatedConjunct(x, undefined, isContradictory))) return undefined;
-  const violations = temporal.flatMap((x) => partsOf(logic.temporal(x, true), 'or'));
+  const violations = temporal.flatMap((x) => splitAt(logic.temporal(x, true), 'or'));
   if (violations.every(isContradictory)) return 'constant';
-  const fairness = g.model.fairness.filter((x) => g.analysis.isPure(x)).flatMap((x) => partsOf(logic.temporal(x, false), 'and'));
+  const fairness = g.model.fairness.filter((x) => g.analysis.isPure(x)).flatMap((x) => splitAt(logic.temporal(x, false), 'and'));
   const isExcluded = (violation: Formula): boolean => {
     const atoms = new Set(atomsIn(violation));
     const related = fairness.filter((condition) => atomsIn(condition).some((atom) => atoms.has(atom)));
@@ -59,10 +60,6 @@ function trivialKind(g: Gen, immediate: readonly X[], temporal: readonly X[], en
     return choices.some((conditions) => isContradictory(both([violation, ...conditions])));
   };
   return violations.every(isExcluded) ? 'fairness' : undefined;
-}
-
-function partsOf(f: Formula, k: 'and' | 'or'): readonly Formula[] {
-  return f.k === k ? f.parts : [f];
 }
 
 /** The expressions `<<A>>_v` of a property whose action has no guard and was enabled in every state. */

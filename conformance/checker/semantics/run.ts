@@ -177,19 +177,6 @@ export class Run {
     }
   }
 
-  /** Like `aside`, but starts from the state at the beginning of the search. */
-  anew<T>(work: () => T): T {
-    const kept = { ...this };
-    try {
-      return this.aside(() => {
-        this.restore();
-        return work();
-      });
-    } finally {
-      Object.assign(this, kept);
-    }
-  }
-
   /** There is no current state. */
   leave(): void {
     this.level = 0;

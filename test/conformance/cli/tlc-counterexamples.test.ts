@@ -1,6 +1,7 @@
-/** `lockstep tlc` chooses the same counterexample as TLC. The expected traces come from TLC with the same fingerprint polynomials. */
+/** The counterexamples of `lockstep tlc` for temporal properties. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Folder } from './support.ts';
+import { checkModel, loadModel } from '../../../conformance/checker/published.ts';
 
 const MODULE = `---- MODULE Yard ----
 EXTENDS Integers, TLC
@@ -30,31 +31,83 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-const round = (car: string): string => `Enter(${car}) Leave(${car}) Return(${car}) `;
-const trip = (car: string): string => `Enter(${car}) Leave(${car}) `;
+const CARS = ['red', 'blue', 'green'];
+
+/** A state of the module: for each car, the number of its steps modulo 6, because two trips of three steps restore its variables. */
+type State = readonly number[];
+
+const ACTIONS = ['Enter', 'Leave', 'Return'];
+const isAtGate = (steps: number): boolean => steps % 3 === 1;
+const hasOddTrips = (steps: number): boolean => steps >= 2 && steps <= 4;
+const stepsOf = (car: number, states: readonly State[]): readonly number[] => states.map((state) => state[car] ?? 0);
+
+/** The only action that a car can take, if any. */
+function enabled(state: State, car: number): string | undefined {
+  const action = ACTIONS[(state[car] ?? 0) % 3];
+  return action === 'Enter' && state.some(isAtGate) ? undefined : action;
+}
+
+/** Replays the printed steps, which must be enabled and must close the cycle. */
+function replayed(out: string): { readonly states: readonly State[]; readonly cycle: readonly State[] } {
+  let state: State = [0, 0, 0];
+  const states = [state];
+  for (const [, action, name = ''] of out.matchAll(/^(?:State|Back to state) \d+: <(\w+)\((\w+)\) line/gm)) {
+    const car = CARS.indexOf(name);
+    expect(action).toBe(enabled(state, car));
+    state = state.map((steps, i) => (i === car ? (steps + 1) % 6 : steps));
+    states.push(state);
+  }
+  const loop = Number(/^Back to state (\d+)/m.exec(out)?.[1] ?? states.length) - 1;
+  expect(state).toEqual(states[loop]);
+  return { states, cycle: states.slice(loop) };
+}
+
+const IS_FAIR = {
+  Plain: () => true,
+  Weak: (cycle: readonly State[]) => cycle.length > 1,
+  // A car that moves in a cycle takes all three actions.
+  Strong: (cycle: readonly State[]) =>
+    CARS.every((_, car) => new Set(stepsOf(car, cycle)).size > 1 || cycle.every((state) => (enabled(state, car) ?? 'Return') === 'Return')),
+};
+
+const HOLDS = {
+  Passes: ({ cycle }) => CARS.every((_, car) => stepsOf(car, cycle).some(isAtGate)),
+  Calm: ({ cycle }) => !cycle.flat().some(isAtGate),
+  Once: ({ states }) => states.some((state) => state.some(isAtGate) && state.every(hasOddTrips)),
+  // The fifth step of a car ends its second trip.
+  Keeps: ({ states }) => !states.flat().includes(5),
+} satisfies Record<string, (behaviour: ReturnType<typeof replayed>) => boolean>;
 
 it.each([
-  ['Weak', 'Passes', '0', `${round('green')}${trip('green')}back to 1`],
-  ['Weak', 'Passes', '7', `${round('blue')}${trip('blue')}back to 1`],
-  ['Weak', 'Calm', '130', `${round('blue')}${trip('blue')}back to 1`],
-  ['Strong', 'Once', '0', `${trip('green')}${trip('red')}${trip('blue')}and so on`],
-  ['Strong', 'Once', '7', `${trip('red')}${trip('blue')}${trip('green')}and so on`],
-  ['Strong', 'Calm', '7', `${trip('red')}${trip('blue')}${round('green')}${trip('green')}back to 5`],
+  ['Weak', 'Passes', ''],
+  ['Weak', 'Calm', ''],
+  ['Strong', 'Once', ''],
+  ['Strong', 'Calm', ''],
   // A finite prefix already violates this property.
-  ['Plain', 'Keeps', '0', `${round('red')}${round('red').trimEnd()}`],
-  // Symmetry picks the first car of each orbit.
-  ['Weak', 'Calm SYMMETRY Alike', '7', `${round('red')}${trip('red')}back to 1`],
-  ['Strong', 'Passes SYMMETRY Alike', '0', `${trip('red')}${trip('blue')}${trip('green')}and so on`],
-])(
-  'lockstep tlc prints the same counterexample as TLC for specification %s, property %s and -fp %s',
-  async (specification, property, polynomial, steps) => {
-    folder.write({ 'Yard.cfg': `SPECIFICATION ${specification}\nPROPERTY ${property}\nCONSTANTS None = none Cars = {red, blue, green}\n` });
-    const { out, code } = await folder.run(['tlc', '-fp', polynomial, '-lncheck', 'final', 'Yard']);
-    const found = [...out.matchAll(/^(?:State \d+: (?:<(\w+\(\w+\)) line|(Stuttering))|Back to state (\d+))/gm)];
-    const said = found.map(([, action, stutters, back]) => action ?? (stutters === undefined ? `back to ${back}` : 'and so on'));
-    expect({ code, said: said.join(' ') }).toEqual({ code: specification === 'Plain' ? 12 : 13, said: steps });
+  ['Plain', 'Keeps', ''],
+  ['Weak', 'Calm', 'SYMMETRY Alike'],
+  ['Strong', 'Passes', 'SYMMETRY Alike'],
+] as const)(
+  'lockstep tlc prints a fair behaviour of the specification %s that violates %s %s',
+  async (specification, property, symmetry) => {
+    folder.write({
+      'Yard.cfg': `SPECIFICATION ${specification}\nPROPERTY ${property} ${symmetry}\nCONSTANTS None = none Cars = {${CARS}}\n`,
+    });
+    const { out, code } = await folder.run(['tlc', '-fp', '7', '-lncheck', 'final', 'Yard']);
+    expect(code).toBe(specification === 'Plain' ? 12 : 13);
+    expect(/^Back to state|: Stuttering$/m.test(out)).toBe(code === 13);
+    const behaviour = replayed(out);
+    expect(IS_FAIR[specification](behaviour.cycle)).toBe(true);
+    expect(HOLDS[property](behaviour)).toBe(false);
   },
 );
+
+it('checkModel still accepts the option showAsTlc, which changes nothing', () => {
+  const config = { path: 'Yard.cfg', text: `SPECIFICATION Weak PROPERTY Calm CONSTANTS None = none Cars = {${CARS}}` };
+  const model = loadModel({ path: 'Yard.tla', text: MODULE }, config, () => undefined);
+  const { trace } = checkModel(model);
+  expect(checkModel(model, { showAsTlc: { variables: [0, 1, 2] } })).toMatchObject({ verdict: 'liveness', trace });
+});
 
 it("like TLC, `lockstep tlc` omits an action's arguments in a counterexample if the action calls an operator declared as a CONSTANT", async () => {
   folder.write({

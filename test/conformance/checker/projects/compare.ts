@@ -1,5 +1,5 @@
 /** Checks a series of generated projects. */
-import { isRight, OF_COUNTEREXAMPLES, OF_LOCKSTEP, OF_TLC, tolerated } from './differences.ts';
+import { isRight, OF_LOCKSTEP, OF_TLC, tolerated } from './differences.ts';
 import { lockstepAnswer, type Mode } from './lockstep.ts';
 import type { Answer } from './meaning.ts';
 import { type Project, projectOf } from './project.ts';
@@ -19,30 +19,22 @@ export interface Compared {
 }
 
 function modesFor({ expected, files }: Project): readonly Mode[] {
-  if (expected.verdict === 'liveness') return ['as TLC', 'early'];
+  if (expected.verdict === 'liveness') return ['late', 'early'];
   return expected.verdict === 'ok' && files['Main.cfg']?.includes('PROPERTY') ? ['early'] : [];
 }
 
-/** The first wrong answer in any mode, or else the one that is meant to be TLC's. */
+/** The first wrong answer in any mode, or else the usual one. */
 function ourAnswer(project: Project): Answer {
   const usual = lockstepAnswer(project);
   if (!isRight(project, usual)) return usual;
   const others = modesFor(project).map((mode) => lockstepAnswer(project, mode));
-  return others.find((answer) => !isRight(project, answer)) ?? others[0] ?? usual;
+  return others.find((answer) => !isRight(project, answer)) ?? usual;
 }
 
 function outcomeOf(project: Project, ours: Answer, tlc: Answer | undefined): string | undefined {
   if (!isRight(project, ours)) return tolerated(OF_LOCKSTEP, project, ours);
   if (tlc !== undefined && !isRight(project, tlc)) return tolerated(OF_TLC, project, tlc);
   if (tlc !== undefined && tlc.generated !== ours.generated) return undefined;
-  const hasBoth = tlc?.behaviour !== undefined && ours.behaviour !== undefined;
-  if (hasBoth && tlc.behaviour !== ours.behaviour) {
-    const [states = ''] = ours.behaviour.split(' back');
-    const [shown = '', back] = tlc.behaviour.split(' back to ');
-    const path = shown.split(' ');
-    const stutters = Number(back) === path.length && (shown === states || path.slice(0, -1).includes(path.at(-1) ?? ''));
-    return tolerated(OF_COUNTEREXAMPLES, project, { ...tlc, message: stutters ? 'stutters' : 'differs' });
-  }
   return `agreed: ${project.expected.verdict}`;
 }
 

@@ -143,18 +143,6 @@ export const OF_TLC: readonly Tolerated[] = [
   },
 ];
 
-/** Where both find a temporal violation, but show different behaviours. */
-export const OF_COUNTEREXAMPLES: readonly Tolerated[] = [
-  { name: 'TLC ends a cycle with stuttering', manual: 'TLC may end it with stuttering', answer: /^liveness stutters / },
-  { name: 'another counterexample with IF', manual: 'an `IF` between temporal formulas', features: ['temporal IF'], answer: /^/ },
-  {
-    name: 'another counterexample with a VIEW',
-    manual: "a temporal counterexample is TLC's, except with a `VIEW`",
-    features: ['VIEW'],
-    answer: /^/,
-  },
-];
-
 export function isRight({ expected }: Project, { verdict, distinct, message = '' }: Answer): boolean {
   // If a finite path violates a temporal property, `check` counts that as safety.
   const isOfPath = verdict === 'safety' && expected.verdict === 'liveness' && /^Property \S+ is violated$/.test(message);

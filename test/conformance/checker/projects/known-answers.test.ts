@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { SEED } from '../../../seed.ts';
 import { MORE } from '../oracle/tape.ts';
 import { compared, described, series, tally } from './compare.ts';
-import { OF_COUNTEREXAMPLES, OF_LOCKSTEP, OF_TLC } from './differences.ts';
+import { OF_LOCKSTEP, OF_TLC } from './differences.ts';
 
 it('definitions, modules, instances and overrides do not change the answer of a model', () => {
   const results = compared(series(SEED, 80 * MORE));
@@ -18,6 +18,5 @@ it('the manual lists every difference that the generated projects tolerate', () 
   const manual = readFileSync(new URL('../../../../docs/model-checker.md', import.meta.url), 'utf8').replace(/\s+/g, ' ');
   const section = (title: string): string => manual.slice(manual.indexOf(`## ${title}`)).split(' ## ')[0] ?? '';
   for (const one of OF_LOCKSTEP) expect(section('What is refused')).toContain(one.manual);
-  for (const one of OF_COUNTEREXAMPLES) expect(section('Replacing TLC')).toContain(one.manual);
   for (const one of OF_TLC) expect(section('Differences from TLC')).toContain(one.manual);
 });

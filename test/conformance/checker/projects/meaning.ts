@@ -23,8 +23,6 @@ export interface Answer {
   /** The counts of a complete search. */
   readonly distinct?: number | undefined;
   readonly generated?: number | undefined;
-  /** A counterexample with a cycle, such as `00 10 11 back to 2`. */
-  readonly behaviour?: string | undefined;
   /** Whether the answer is from TLC 2.19 or earlier. */
   readonly isOld?: true;
   readonly message?: string | undefined;

@@ -22,14 +22,6 @@ const VERDICTS: Readonly<Record<string, Answer['verdict']>> = {
   ...{ 2104: 'assumption', 2114: 'deadlock', 2116: 'liveness' },
 };
 
-function behaviourIn(output: string): string | undefined {
-  const states = [...output.matchAll(/STARTMSG 2217:4 @!@!@\n([^@]*)/g)].map(([, text = '']) =>
-    [/x = (\d)/, /y = (\d)/].map((v) => v.exec(text)?.[1]).join(''),
-  );
-  const loop = output.includes('STARTMSG 2218:') ? states.length : /STARTMSG 2122:4 @!@!@\n(\d+)/.exec(output)?.[1];
-  return loop === undefined ? undefined : `${states.join(' ')} back to ${loop}`;
-}
-
 function answerIn(output: string): Answer {
   const [, code, text = ''] = /STARTMSG (\d+):1 @!@!@\n([\s\S]*?)@!@!@ENDMSG/.exec(output) ?? [];
   const [, generated, distinct] = /STARTMSG 2199:0 @!@!@\n(\d+) states generated, (\d+) distinct/.exec(output) ?? [];
@@ -40,7 +32,6 @@ function answerIn(output: string): Answer {
   const verdict = VERDICTS[code] ?? (output.includes('STARTMSG 2189:') ? 'error' : 'refused');
   return {
     verdict,
-    behaviour: behaviourIn(output),
     message: `${code} ${text} ${ofParser}`
       .replace(/@!@!@.*|TLC threw[\s\S]*?exception was a/g, '')
       .replace(/\s+/g, ' ')

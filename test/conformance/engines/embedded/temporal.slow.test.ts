@@ -53,12 +53,7 @@ const CASES: readonly (readonly [string, string, object, ParallelOptions?])[] = 
   ],
   ['a predicate that cannot be evaluated', 'Strong PROPERTY Fails', { verdict: 'error' }],
   ['a limit', 'Strong PROPERTY Ends', { verdict: 'incomplete' }, { maxStates: 100 }],
-  [
-    "TLC's counterexample after a change of layout",
-    'Reshaped PROPERTY Ends',
-    { verdict: 'liveness' },
-    { cycles: 'at the end', showAsTlc: { variables: [0, 1, 2] } },
-  ],
+  ['a cycle after a change of layout', 'Reshaped PROPERTY Ends', { verdict: 'liveness' }, { cycles: 'at the end' }],
 ];
 
 describe('temporal properties in several threads', () => {
