@@ -51,13 +51,12 @@ export {
   checkInParts,
   checkModel,
   counterexampleOf,
-  emptyResult,
   joinsStates,
   postconditionsAfter,
   withoutSearch,
 } from './explore/check.ts';
 export type { Entry } from './explore/entries.ts';
-export { Expander, type Known, limitReached, type Stop, type Tally, type Waiting } from './explore/expand.ts';
+export { Expander, type Known, limitReached, resultOf, type Stop, type Tally, type Waiting } from './explore/expand.ts';
 export { type Reason, reasonsOf } from './explore/explain.ts';
 export { type FalsePart, falsePartOf, wholePartOf } from './explore/false-part.ts';
 export { GraphAssembly } from './explore/graph-assembly.ts';
@@ -74,6 +73,7 @@ export {
   countedFor,
   deadAlternatives,
   demandOf,
+  emptyResult,
   meetsDemand,
   mergeCoverage,
   type Progress,

@@ -29,6 +29,35 @@ export interface GraphPiece {
   readonly bits: Int32Array;
 }
 
+/** A set of the numbers of tests that is emptied in constant time. */
+class TestSet {
+  readonly list: Int32Array;
+  count = 0;
+  /** For each test, the generation in which it was last added. */
+  private readonly addedIn: Int32Array;
+  private generation = 1;
+
+  constructor(tests: number) {
+    this.list = new Int32Array(tests);
+    this.addedIn = new Int32Array(tests);
+  }
+
+  has(test: number): boolean {
+    return this.addedIn[test] === this.generation;
+  }
+
+  add(test: number): void {
+    if (this.has(test)) return;
+    this.addedIn[test] = this.generation;
+    this.list[this.count++] = test;
+  }
+
+  clear(): void {
+    this.generation += 1;
+    this.count = 0;
+  }
+}
+
 /** The state graph. Edges are stored in the order in which states are expanded, starting with state 0. */
 export class BehaviourGraph {
   /** Where the edges of each state begin; those of state n end where those of n + 1 begin. */
@@ -53,10 +82,8 @@ export class BehaviourGraph {
   /** The action instances for which a test needs to know which variables changed. */
   private readonly asksChanges: Set<number> = new Set();
   private readonly shown: readonly Test[];
-  /** For each test of a state, the value of `states` when it last held. The tests that hold for the current state are also listed. */
-  private readonly heldAt: Int32Array;
-  private readonly held: Int32Array;
-  private heldCount = 0;
+  /** The tests of states that hold for the current state. */
+  private readonly held: TestSet;
   /** The tests of steps whose guards hold for the current state. */
   private readonly open: Test[];
   private openCount = 0;
@@ -79,8 +106,7 @@ export class BehaviourGraph {
       }
     }
     this.shown = tests.filter(({ shows }) => shows);
-    this.heldAt = new Int32Array(tests.length);
-    this.held = new Int32Array(tests.length);
+    this.held = new TestSet(tests.length);
     this.open = [...this.ofSteps];
   }
 
@@ -89,7 +115,7 @@ export class BehaviourGraph {
     this.current = n;
     this.addState();
     this.add(n);
-    this.heldCount = 0;
+    this.held.clear();
     this.isStateTested = this.isExact && this.tryStateTests();
     const { ofSteps, open } = this;
     let count = 0;
@@ -111,7 +137,6 @@ export class BehaviourGraph {
     const words = ((this.edges + 31) >> 5) * this.tests.length;
     const piece = { first: this.first.slice(0, states + 1), to: this.to.slice(0, this.first[states]), bits: this.bits.slice(0, words) };
     this.bits.fill(0, 0, words);
-    this.heldAt.fill(0);
     this.states = 0;
     this.edges = 0;
     this.current = -1;
@@ -154,18 +179,12 @@ export class BehaviourGraph {
     const { ofStates } = this;
     for (let i = 0; i < ofStates.length; i++) {
       const test = ofStates[i];
-      if (test?.holds(test.index)) this.hold(test.number);
+      if (test?.holds(test.index)) this.held.add(test.number);
     }
   }
 
-  private hold(k: number): void {
-    if (this.heldAt[k] === this.states) return;
-    this.heldAt[k] = this.states;
-    this.held[this.heldCount++] = k;
-  }
-
   private admits({ guard }: Test): boolean {
-    return guard < 0 || this.heldAt[guard] === this.states;
+    return guard < 0 || this.held.has(guard);
   }
 
   /**
@@ -174,14 +193,14 @@ export class BehaviourGraph {
    */
   end(): void {
     if (!this.isStateTested) this.testState();
-    const { bits, held, heldCount, edges } = this;
+    const { bits, held, edges } = this;
     const n = this.states - 1;
     const begin = this.first[n] ?? 0;
     for (let edge = begin; edge < edges; edge = (edge | 31) + 1) {
       const mask = (-1 >>> (32 - Math.min(32, edges - edge))) << (edge & 31);
-      const at = (edge >> 5) * held.length;
-      for (let i = 0; i < heldCount; i++) {
-        const word = at + (held[i] ?? 0);
+      const at = (edge >> 5) * this.tests.length;
+      for (let i = 0; i < held.count; i++) {
+        const word = at + (held.list[i] ?? 0);
         bits[word] = (bits[word] ?? 0) | mask;
       }
     }
@@ -202,7 +221,7 @@ export class BehaviourGraph {
   /** Notes a step that the constraints cut off, because its action is still enabled. The program's next state is complete. */
   cutOff(action: number): void {
     for (const test of this.ofInstance[action] ?? [])
-      if (test.kind === 'state' && this.admits(test) && test.holds(test.index)) this.hold(test.number);
+      if (test.kind === 'state' && this.admits(test) && test.holds(test.index)) this.held.add(test.number);
   }
 
   /** Records the step by an action instance to the program's next state, which has the number `target`. */
@@ -220,7 +239,7 @@ export class BehaviourGraph {
     for (let i = 0; i < derived.length; i++) {
       const test = derived[i];
       if (test === undefined || !this.admits(test) || !(test.seesAll || test.holds(test.index))) continue;
-      if (test.kind === 'state') this.hold(test.number);
+      if (test.kind === 'state') this.held.add(test.number);
       else this.mark(test.number, edge);
     }
   }

@@ -2,19 +2,15 @@
  * Breadth-first search over a compiled model, with the same order and counts as TLC with one worker. It stops at the first violation, whose trace is therefore
  * a shortest one.
  */
-import type { ActionCoverage } from '../compile/actions/guards.ts';
 import { compileProgram, type Program } from '../compile/program/program.ts';
 import { withoutProperties } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
-import { Expander, type ExpandOptions, limitReached, type Stop } from './expand.ts';
+import { Expander, type ExpandOptions, limitReached, type Stop, resultOf } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { behaviourOf, traceOf } from './paths.ts';
 import type { CheckResult, Progress, Trace } from './result.ts';
 import { Canonical } from './symmetry.ts';
 import { collisionProbability, Frontier, Visited } from './visited.ts';
-
-/** Whether to look for cycles that violate a temporal property after the search. */
-export type CyclesLookedFor = 'at the end' | 'never';
 
 export interface SearchOptions extends ExpandOptions {
   /** Stop, incomplete, when more distinct states than this were found. */
@@ -25,41 +21,15 @@ export interface SearchOptions extends ExpandOptions {
   /** If given, the search continues after a violation and reports each one with its trace. This works only on one thread. */
   readonly onViolation?: ((stop: Stop, trace: Trace | undefined) => void) | undefined;
   readonly countDegrees?: boolean | undefined;
-  readonly cycles?: CyclesLookedFor | undefined;
+  /** Whether to look for cycles that violate a temporal property after the search. */
+  readonly cycles?: 'at the end' | 'never' | undefined;
   /** Called once the initial states have been computed without a violation. */
   readonly onInitial?: ((found: { readonly generated: number; readonly distinct: number }) => void) | undefined;
 }
 
-/** The result of a finished search. */
+/** A finished search. */
 export interface Explored {
-  readonly stop: Stop | undefined;
-  readonly generated: number;
-  readonly distinct: number;
-  readonly initial: number;
-  readonly depth: number;
-  readonly queue: number;
-  readonly complete: boolean;
-  /** The number of states on each level that was started. A search on several threads does not count them. */
-  readonly levels?: readonly number[];
-  /** States generated and states found, by action instance. */
-  readonly taken: Float64Array;
-  readonly found: Float64Array;
-  /** The size in bytes of the visited set, and of the queue at its largest. */
-  readonly tableBytes: number;
-  readonly frontierBytes: number;
-  /** Bytes that went to disk. */
-  readonly diskBytes: number;
-  /** The states in the queue, excluding the current state and a violating one. A search on several threads does not count them. */
-  readonly waiting?: number;
-  /** After an evaluation error in an invariant, a further error in another step from the same state. */
-  readonly otherError?: CheckResult['otherError'];
-  /** If requested, the distribution of out-degrees: how many states led to each number of new states. */
-  readonly degrees?: ReadonlyMap<number, number> | undefined;
-  /** If degrees were requested, the smallest distance between two fingerprints. */
-  readonly closest?: number | undefined;
-  /** The coverage of the guards, or undefined if they were not counted. */
-  coverage(): readonly ActionCoverage[] | undefined;
-  trace(): Trace | undefined;
+  result(): CheckResult;
   /** Rebuilds the states with these numbers in the recorded graph, and the actions between them. */
   behaviour(numbers: readonly number[]): Trace['states'];
 }
@@ -87,10 +57,8 @@ export class Search implements Explored {
   complete = false;
   stop: Stop | undefined;
   readonly visited: Visited = new Visited();
-  readonly levels: number[] = [];
-  frontierBytes = 0;
-  /** Always 0, because this search keeps everything in memory. */
-  readonly diskBytes = 0;
+  private readonly levels: number[] = [];
+  private frontierBytes = 0;
   private readonly program: Program;
   private readonly options: SearchOptions;
   private readonly expander: Expander;
@@ -131,7 +99,7 @@ export class Search implements Explored {
     this.stop = this.expander.init();
     if (this.violations.length > 0) this.tell();
     if (this.stop === undefined) {
-      options.onInitial?.({ generated: this.initial, distinct: this.visited.count });
+      options.onInitial?.({ generated: this.expander.initial, distinct: this.visited.count });
       this.swap();
       while (this.current.count > 0 && this.stop === undefined) {
         if (run.ended) this.stop = ENDED;
@@ -179,7 +147,11 @@ export class Search implements Explored {
         this.stop = limitReached(options.maxStates, 'distinct states');
         return;
       }
-      if (i % PROGRESS_EVERY === 0 && options.onProgress !== undefined) this.report(started, current.count - i);
+      if (i % PROGRESS_EVERY === 0 && options.onProgress !== undefined) {
+        const queue = current.count - i + this.following.count;
+        const seconds = (performance.now() - started) / 1000;
+        options.onProgress({ generated: expander.generated, distinct: visited.count, depth: this.depth, queue, seconds });
+      }
     }
     this.row = row;
   }
@@ -200,16 +172,9 @@ export class Search implements Explored {
     if (other?.verdict === 'error') this.other = other;
   }
 
-  get otherError(): Explored['otherError'] {
-    const { program, visited, expander, other } = this;
-    if (other?.error === undefined) return undefined;
-    return { error: other.error, trace: traceOf(program, visited, expander.canonical, other), isOfAction: other.last === undefined };
-  }
-
   private tell(): void {
-    const { program, visited, expander, options } = this;
-    for (const stop of this.violations.splice(0)) options.onViolation?.(stop, traceOf(program, visited, expander.canonical, stop));
-    program.setSink(expander);
+    for (const stop of this.violations.splice(0)) this.options.onViolation?.(stop, this.trace(stop));
+    this.program.setSink(this.expander);
   }
 
   private swap(): void {
@@ -220,19 +185,10 @@ export class Search implements Explored {
     if (this.current.count > 0) this.levels.push(this.current.count);
   }
 
-  private report(started: number, waiting: number): void {
-    this.options.onProgress?.({
-      generated: this.generated,
-      distinct: this.distinct,
-      depth: this.depth,
-      queue: waiting + this.following.count,
-      seconds: (performance.now() - started) / 1000,
-    });
-  }
-
   /** The statistics for TLCGet. */
   private statistics(): Statistics {
-    const { generated, visited, initial, depth, current } = this;
+    const { visited, depth, current } = this;
+    const { generated, initial } = this.expander;
     const over = this.complete || this.stop !== undefined;
     const deeper = !over && visited.count > this.firstOfLevel + current.count ? 1 : 0;
     const queue = over ? this.queue : this.waiting;
@@ -240,43 +196,14 @@ export class Search implements Explored {
   }
 
   /** As in TLC, an initial state is queued before it is checked, and a successor afterwards. */
-  get waiting(): number {
+  private get waiting(): number {
     const { expanding } = this.expander;
     if (this.complete) return 0;
     return expanding < 0 ? this.visited.count : this.firstOfLevel + this.current.count - expanding - 1 + this.following.count;
   }
 
-  /** The number of the state that is being expanded. */
-  get expanding(): number {
-    return this.expander.expanding;
-  }
-
-  get generated(): number {
-    return this.expander.generated;
-  }
-
-  get initial(): number {
-    return this.expander.initial;
-  }
-
-  get distinct(): number {
-    return this.visited.count;
-  }
-
-  get taken(): Float64Array {
-    return this.expander.taken;
-  }
-
-  get found(): Float64Array {
-    return this.expander.found;
-  }
-
-  get tableBytes(): number {
-    return this.visited.bytes();
-  }
-
   /** States that were found but not expanded. */
-  get queue(): number {
+  private get queue(): number {
     if (this.complete) return 0;
     // The current state counts too, unless its expansion finished.
     const { expanding } = this.expander;
@@ -287,9 +214,10 @@ export class Search implements Explored {
     return behaviourOf(this.program, this.visited, this.expander.canonical, numbers);
   }
 
-  get closest(): number | undefined {
+  /** The smallest distance between two fingerprints. */
+  private closest(): number | undefined {
     const { count, fpA, fpB } = this.visited;
-    if (this.options.countDegrees !== true || !this.complete || collisionProbability(this.generated, count) < NEGLIGIBLE) return undefined;
+    if (!this.complete || collisionProbability(this.expander.generated, count) < NEGLIGIBLE) return undefined;
     const fingerprints = new BigUint64Array(count);
     const halves = new Int32Array(fingerprints.buffer);
     for (let n = 0; n < count; n++) {
@@ -305,8 +233,7 @@ export class Search implements Explored {
     return Number(least);
   }
 
-  get degrees(): ReadonlyMap<number, number> | undefined {
-    if (this.options.countDegrees !== true) return undefined;
+  private degrees(): ReadonlyMap<number, number> {
     const { parent, count } = this.visited;
     // The state that was being expanded when the search stopped is not counted, unless its steps were taken again.
     const expanded = this.complete ? count : Math.max(0, this.expander.expanding + (this.judged === Infinity ? 0 : 1));
@@ -336,11 +263,28 @@ export class Search implements Explored {
     return states.map(({ values }) => values);
   }
 
-  coverage(): readonly ActionCoverage[] | undefined {
-    return this.program.coverage();
+  private trace(stop: Stop | undefined): Trace | undefined {
+    return traceOf(this.program, this.visited, this.expander.canonical, stop);
   }
 
-  trace(): Trace | undefined {
-    return traceOf(this.program, this.visited, this.expander.canonical, this.stop);
+  result(): CheckResult {
+    const { program, options, other } = this;
+    // Read the coverage first, because building the trace repeats some steps.
+    const coverage = program.coverage();
+    const closest = options.countDegrees ? this.closest() : undefined;
+    return {
+      ...resultOf(program, this.expander, this.stop),
+      depth: this.depth,
+      queue: this.queue,
+      complete: this.complete,
+      memory: { visited: this.visited.bytes(), frontier: this.frontierBytes, values: program.model.heap.bytes(), disk: 0 },
+      trace: this.trace(this.stop),
+      ...(coverage && { coverage }),
+      levels: this.levels,
+      waiting: this.waiting,
+      ...(options.countDegrees && { degrees: this.degrees() }),
+      ...(other?.error && { otherError: { error: other.error, trace: this.trace(other), isOfAction: other.last === undefined } }),
+      ...(closest === undefined ? {} : { closest }),
+    };
   }
 }

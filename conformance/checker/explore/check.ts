@@ -22,13 +22,12 @@ import { confirmed } from './confirm.ts';
 import type { Witness } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { LostPath } from './paths.ts';
-import type { ActionLabel, CheckResult, Coverage, Progress, Trace, Verdict } from './result.ts';
+import { type ActionLabel, type CheckResult, type Progress, type Trace, emptyResult } from './result.ts';
 import { layoutWithoutProperties, learnLayout, Samples } from './sampling.ts';
 import { Steps } from './stepper.ts';
 import { permutationsOf, symmetricLayout } from './symmetry.ts';
 import { joiningView, withLiveness } from './temporal-search.ts';
 import { vacuityWarnings } from './vacuity.ts';
-import { collisionProbability } from './visited.ts';
 
 export interface CheckOptions {
   /** Default: no limit. A limit that is reached gives the verdict `incomplete`. */
@@ -69,7 +68,7 @@ export interface CheckOptions {
 }
 
 /** The options of the searches of one check. */
-type Settings = CheckOptions & Pick<SearchOptions, 'watch'>;
+type Settings = CheckOptions & Pick<SearchOptions, 'watch' | 'checkDeadlock'> & { readonly explore: Explore | undefined };
 
 /** Explores the states of a compiled model. */
 export type Explore = (program: Program, options: SearchOptions) => Explored;
@@ -93,8 +92,8 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
   if (early !== undefined) return confirmed(model, early, options.audit);
   options.onSearch?.();
   const watch = options.vacuity === true ? new Watch(model) : undefined;
-  const found = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch }, explore, seconds);
-  const result = confirmed(model, found, options.audit);
+  const found = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch, explore });
+  const result = confirmed(model, withPostconditions(model, { ...found, seconds: seconds() }, seconds, options.onPrint), options.audit);
   if (watch === undefined || result.verdict !== 'ok' || result.distinct === 0) return result;
   return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined), testedParts: testedParts(model, watch) };
 }
@@ -109,35 +108,33 @@ const BEHIND_VIEW = 5000;
 const TIMES_VIEW = 100;
 
 /** Checks safety and counts states with SYMMETRY and VIEW, and then checks temporal properties on the unreduced graph. */
-function* withAllStates(model: Model, options: Settings, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+function* withAllStates(model: Model, options: Settings): InParts<CheckResult> {
   const { run, liveness } = model;
   const view = joiningView(model);
   const plain = { ...model, postconditions: [] };
   const { coverage: _, onInitial: __, witness: ___, onViolation: ____, ...others } = options;
   // The first search has already printed the output.
   const again = { ...others, onPrint: () => {} };
-  const ended = (result: CheckResult): CheckResult =>
-    withPostconditions(model, { ...result, seconds: seconds() }, seconds, options.onPrint);
   // As in TLC, a violating path of merged states ends this search. The code below checks whether the path is real.
-  let joined = yield* explored(plain, { ...options, cycles: 'never' }, explore, seconds);
+  let joined = yield* explored(plain, { ...options, cycles: 'never' });
   const isMet = joined.verdict === 'safety' && liveness.some(({ name }) => name === joined.property);
-  if (!isMet && (!joined.complete || joined.verdict !== 'ok')) return ended(joined);
+  if (!isMet && (!joined.complete || joined.verdict !== 'ok')) return joined;
   let { statistics } = run;
   const { maxStates = Infinity } = options;
   const limit = view === undefined ? maxStates : Math.min(maxStates, Math.max(BEHIND_VIEW, TIMES_VIEW * joined.distinct));
   const apart = { ...plain, symmetry: undefined, view: view === undefined ? model.view : undefined };
-  let all = yield* explored(apart, { ...again, maxStates: limit }, explore, seconds);
+  let all = yield* explored(apart, { ...again, maxStates: limit });
   if (all.verdict === 'incomplete' && limit < maxStates) {
     run.warn('view', `Temporal properties were judged on states that are the same to VIEW ${view?.name}: there is no end of the others`);
-    all = yield* amongViews(explored(plain, again, explore, seconds));
+    all = yield* amongViews(explored(plain, again));
   } else if (isMet && all.verdict === 'ok') {
-    joined = yield* explored({ ...plain, liveness: [] }, again, explore, seconds);
+    joined = yield* explored({ ...plain, liveness: [] }, again);
     statistics = run.statistics;
   }
   const { verdict, property, message, error, trace, complete, vacuous, properties } = all;
   const more = { ...(vacuous === undefined ? {} : { vacuous }), ...(properties === undefined ? {} : { properties }) };
   run.statistics = statistics;
-  return ended({ ...joined, verdict, property, message, error, trace, complete, ...more });
+  return { ...joined, verdict, property, message, error, trace, complete, ...more };
 }
 
 /** A counterexample of merged states may not be a real behaviour. */
@@ -153,12 +150,12 @@ function* amongViews(judge: InParts<CheckResult>): InParts<CheckResult> {
 }
 
 /** Chooses a layout, and searches and checks the states. */
-function* explored(model: Model, options: Settings, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+function* explored(model: Model, options: Settings): InParts<CheckResult> {
   const permutations = permutationsOf(model);
   const search: SearchOptions = {
     maxStates: options.maxStates ?? Infinity,
     maxDepth: options.maxDepth ?? Infinity,
-    checkDeadlock: options.checkDeadlock ?? model.checkDeadlock,
+    checkDeadlock: options.checkDeadlock,
     permutations,
     onProgress: options.onProgress,
     witness: options.witness,
@@ -171,17 +168,17 @@ function* explored(model: Model, options: Settings, explore: Explore | undefined
   // A restart with another layout would report steps twice.
   const isWitnessed = options.witness !== undefined || options.onViolation !== undefined;
   const wanted = isWitnessed ? 'plain' : options.layout;
-  const isPlain = explore === undefined && permutations.length === 0 && (wanted ?? 'learned') === 'learned' && !hasEffects(model);
+  const isPlain = options.explore === undefined && permutations.length === 0 && (wanted ?? 'learned') === 'learned' && !hasEffects(model);
   const first = isPlain
-    ? (layoutWithoutProperties(model) ?? (yield* firstStates(model, options, search, seconds)))
+    ? (layoutWithoutProperties(model) ?? (yield* firstStates(model, options, search)))
     : firstLayout(model, permutations, wanted);
-  if ('verdict' in first) return withPostconditions(model, first, seconds, options.onPrint);
+  if ('verdict' in first) return first;
   let layout = first;
   for (;;) {
     model.run.restore();
     try {
       const program = compileProgram(model, layout, { ...options, temporal: model.liveness.length > 0 });
-      return withPostconditions(model, yield* searched(program, search, options.audit, explore, seconds), seconds, options.onPrint);
+      return yield* searched(program, search, options);
     } catch (e) {
       if (!(e instanceof LayoutMismatch)) throw e;
       layout = widened(layout, e);
@@ -193,14 +190,14 @@ function* explored(model: Model, options: Settings, explore: Explore | undefined
  * Searches the first states with one slot per variable. If a model has no other states, that is the whole search, and it is compiled only once.
  * @returns the result, or the layout for the search of all states
  */
-function* firstStates(model: Model, options: CheckOptions, search: SearchOptions, seconds: () => number): InParts<CheckResult | Layout> {
+function* firstStates(model: Model, options: Settings, search: SearchOptions): InParts<CheckResult | Layout> {
   // Output is held back, because a restarted search would print it twice.
   const said: (() => void)[] = [];
   const samples = new Samples(model);
   const onPrint = (text: string): void => void said.push(() => options.onPrint?.(text));
   const onInitial: SearchOptions['onInitial'] = (found) => void said.push(() => options.onInitial?.(found));
   const program = compileProgram(model, samples.plain, { ...options, ...samples.compiled, onPrint, temporal: model.liveness.length > 0 });
-  const result = yield* searched(program, { ...search, ...samples.options, onInitial }, options.audit, undefined, seconds);
+  const result = yield* searched(program, { ...search, ...samples.options, onInitial }, options);
   if (result.verdict === 'incomplete' && result.message === undefined) {
     samples.walk(program);
     return samples.layout();
@@ -210,21 +207,13 @@ function* firstStates(model: Model, options: CheckOptions, search: SearchOptions
 }
 
 /** Runs the search and builds its result. @throws LayoutMismatch */
-function* searched(
-  program: Program,
-  options: SearchOptions,
-  mode: AuditMode | undefined,
-  explore: Explore | undefined,
-  seconds: () => number,
-): InParts<CheckResult> {
+function* searched(program: Program, options: SearchOptions, { audit: mode, explore }: Settings): InParts<CheckResult> {
   const audit = auditOf(program, mode, options.onViolation === undefined && options.witness?.violation === undefined);
   const search = { ...options, audit };
   const run = (all: SearchOptions): InParts<Explored> => breadthFirst(program, all, explore);
   const result =
-    program.temporal === undefined
-      ? resultOf(program, yield* run(search))
-      : yield* withLiveness(program, program.temporal, search, run, (found) => resultOf(program, found));
-  return { ...result, seconds: seconds(), ...(audit && { audit: audit.summary }) };
+    program.temporal === undefined ? (yield* run(search)).result() : yield* withLiveness(program, program.temporal, search, run);
+  return { ...result, ...(audit && { audit: audit.summary }) };
 }
 
 function firstLayout(model: Model, permutations: readonly Permutation[], wanted: CheckOptions['layout']): Layout {
@@ -311,68 +300,6 @@ export function judged(
     }
   }
   return undefined;
-}
-
-/** A result that says that nothing was explored. */
-export function emptyResult(verdict: Verdict, seconds: number): CheckResult {
-  return {
-    verdict,
-    property: undefined,
-    message: undefined,
-    error: undefined,
-    generated: 0,
-    distinct: 0,
-    depth: 0,
-    queue: 0,
-    complete: false,
-    seconds,
-    initial: 0,
-    actions: [],
-    collisionProbability: 0,
-    memory: { visited: 0, frontier: 0, values: 0, disk: 0 },
-    trace: undefined,
-  };
-}
-
-/** The result of a search that has ended. */
-function resultOf(program: Program, found: Explored): CheckResult {
-  const { stop, distinct } = found;
-  const { heap } = program.model;
-  // Read the coverage first, because building the trace repeats some steps.
-  const coverage = found.coverage();
-  return {
-    verdict: stop?.verdict ?? 'ok',
-    property: stop?.property,
-    message: stop?.message,
-    error: stop?.error,
-    generated: found.generated,
-    distinct,
-    depth: found.depth,
-    queue: found.queue,
-    complete: found.complete,
-    seconds: 0,
-    initial: found.initial,
-    actions: actionsOf(program, found),
-    collisionProbability: collisionProbability(found.generated, distinct),
-    memory: { visited: found.tableBytes, frontier: found.frontierBytes, values: heap.bytes(), disk: found.diskBytes },
-    trace: found.trace(),
-    ...(coverage === undefined ? {} : { coverage }),
-    ...(found.levels === undefined ? {} : { levels: found.levels }),
-    ...(found.waiting === undefined ? {} : { waiting: found.waiting }),
-    ...(found.degrees === undefined ? {} : { degrees: found.degrees }),
-    ...(found.otherError === undefined ? {} : { otherError: found.otherError }),
-    ...(found.closest === undefined ? {} : { closest: found.closest }),
-  };
-}
-
-/** Sums the instances of each action. */
-export function actionsOf(program: Program, search: Pick<Explored, 'taken' | 'found'>): readonly Coverage[] {
-  const byName = new Map<string, { generated: number; distinct: number }>();
-  program.instances.forEach((inst, i) => {
-    const c = byName.get(inst.name) ?? { generated: 0, distinct: 0 };
-    byName.set(inst.name, { generated: c.generated + (search.taken[i] as number), distinct: c.distinct + (search.found[i] as number) });
-  });
-  return [...byName].map(([name, c]) => ({ name, ...c }));
 }
 
 /** Converts a trace to the value of TLCExt's `CounterExample`, which is a graph of numbered states. */

@@ -12,9 +12,10 @@ import type { Observer } from '../vacuity/observer.ts';
 import type { Watch } from '../vacuity/watch.ts';
 import { Heap, type Permutation } from '../values/heap.ts';
 import { type BehaviourGraph, cutsStepsToKnown } from './behaviour-graph.ts';
-import type { Verdict } from './result.ts';
+import { type Verdict, type CheckResult, type Coverage, emptyResult } from './result.ts';
 import { Canonical } from './symmetry.ts';
-import { Recent } from './visited.ts';
+import { Recent, collisionProbability } from './visited.ts';
+import { nth } from '../common/cast.ts';
 
 /** The states that were reached, by fingerprint. */
 export interface Known {
@@ -98,8 +99,22 @@ export interface Tally {
   readonly generated: number;
   readonly distinct: number;
   readonly initial: number;
+  /** States generated and states found, by action instance. */
   readonly taken: ArrayLike<number>;
   readonly found: ArrayLike<number>;
+}
+
+/** The verdict and the counts of a search or simulation. The counts of each action's instances are summed. */
+export function resultOf({ instances }: Program, tally: Tally, stop: Omit<Stop, 'at'> = { verdict: 'ok' }): CheckResult {
+  const actions = new Map<string, Coverage>();
+  instances.forEach(({ name }, i) => {
+    const { generated = 0, distinct = 0 } = actions.get(name) ?? {};
+    actions.set(name, { name, generated: generated + nth(tally.taken, i), distinct: distinct + nth(tally.found, i) });
+  });
+  const { verdict, property, message, error } = stop;
+  const { generated, distinct, initial } = tally;
+  const counts = { generated, distinct, initial, collisionProbability: collisionProbability(generated, distinct) };
+  return { ...emptyResult(verdict, 0), property, message, error, ...counts, actions: [...actions.values()] };
 }
 
 /** Receives the states that a program generates, and checks and queues the new ones. */
@@ -115,6 +130,8 @@ export class Expander implements Sink {
   readonly steps: boolean;
   /** The number of the state that is being expanded. */
   expanding = -1;
+  /** The length of the row that was expanded last. */
+  length = 0;
   readonly canonical: Canonical | undefined;
   private readonly program: Program;
   private readonly print: () => bigint;
@@ -250,10 +267,10 @@ export class Expander implements Sink {
 
   private check(n: number): void {
     const violated = firstFalse(this.program.invariants);
-    if (violated !== undefined) this.halt('safety', `Invariant ${violated.name} is violated`, violated.name, n);
+    if (violated !== undefined) this.halt(`Invariant ${violated.name} is violated`, violated.name, n);
     if (this.action < 0) {
       const implied = firstFalse(this.program.impliedInits);
-      if (implied !== undefined) this.halt('safety', `Property ${implied.name} is violated by the initial state`, implied.name, n);
+      if (implied !== undefined) this.halt(`Property ${implied.name} is violated by the initial state`, implied.name, n);
     }
     this.audit?.found();
     this.observer?.state(this.action < 0, n >= 0);
@@ -261,13 +278,13 @@ export class Expander implements Sink {
 
   private checkStep(n: number): void {
     const violated = firstFalse(this.program.impliedActions);
-    if (violated !== undefined) this.halt('safety', `Action property ${violated.name} is violated`, violated.name, n);
+    if (violated !== undefined) this.halt(`Action property ${violated.name} is violated`, violated.name, n);
     this.observer?.step();
   }
 
-  private halt(verdict: Verdict, message: string, property: string, n: number): void {
+  private halt(message: string, property: string, n: number): void {
     const last = { last: this.program.readT(), action: this.action, fresh: n !== -1 };
-    const stop: Stop = { verdict, message, property, at: n >= 0 && this.action < 0 ? -1 : this.expanding, ...last };
+    const stop: Stop = { verdict: 'safety', message, property, at: n >= 0 && this.action < 0 ? -1 : this.expanding, ...last };
     const { witness } = this.options;
     if (witness?.violation === undefined) throw new Halt(stop);
     witness.violation(stop);
@@ -310,19 +327,11 @@ export class Expander implements Sink {
     return this.successors === 0 && options.checkDeadlock ? { verdict: 'deadlock', message: 'Deadlock reached', at: n } : violated;
   }
 
-  /** The length of the row that was expanded last. */
-  length = 0;
-
   /** Converts what generated code threw into the reason to stop, or throws it again. */
   private stopFor(thrown: unknown): Stop {
     if (thrown instanceof Halt) return thrown.stop;
     const error = evaluationError(thrown);
     if (error === undefined) throw thrown;
-    return this.failure(error);
-  }
-
-  /** An evaluation error: the trace leads to the state in which it came up. */
-  private failure(error: TlaError): Stop {
     const loc = this.program.position();
     if (loc !== undefined) error.loc ??= loc;
     const stop: Stop = { verdict: 'error', message: error.message, error, at: this.expanding };

@@ -13,6 +13,7 @@ import { actionProperties, type Model, type Named, onlyDefinitions } from '../se
 import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
 import { selectorText } from '../values/paths.ts';
 import type { CheckResult } from './result.ts';
+import { asExpression } from '../semantics/unfolding.ts';
 
 /** A part of a violated formula. */
 export interface Reason {
@@ -248,9 +249,22 @@ export class Explainer {
     const set: X = x.op === '\\in' ? right : { k: 'prim', op: 'SUBSET', args: [right], loc: right.loc };
     return orUndefined(() => {
       const whole: Misfit = { path: textAt(left.loc), keys: [], value: this.valueOf(place.around(left)), set };
-      const found = misfitOf(this.model.heap, (values, of) => this.outside(values, of, place), whole);
+      const found = this.smallestMisfit(whole, place);
       return found.path === whole.path ? undefined : found;
     });
+  }
+
+  /** The smallest part of a value that keeps it from being an element of its set. */
+  private smallestMisfit(whole: Misfit, place: Place): Misfit {
+    const op = whole.set.k === 'call' && whole.set.args.length === 0 ? this.definitionOf(whole.set) : undefined;
+    if (op !== undefined && !op.recursive) return this.smallestMisfit({ ...whole, set: bodyOf(op) }, place);
+    for (const { parts, set } of memberships(this.model.heap, whole)) {
+      const values = parts.map(({ value }) => value);
+      const found = values.length === 0 ? undefined : this.outside(values, set, place);
+      const part = parts.find(({ value }) => value === found);
+      if (part !== undefined) return this.smallestMisfit({ ...part, set }, place);
+    }
+    return whole;
   }
 
   /** Finds a value that is not in the set. @throws TlaError if the values cannot be compared */
@@ -281,7 +295,6 @@ export function textAt(loc: Loc, max: number = MAX_TEXT): string {
 }
 
 /** The part of a value that keeps it out of a set. For a function and [P -> S], that is an entry outside S. */
-
 export interface Misfit {
   /** The path to the part as TLA+ text, such as `votes[p1].term`. An element of a set is shown as its value. */
   readonly path: string;
@@ -292,60 +305,26 @@ export interface Misfit {
   readonly set: X;
 }
 
-/** Returns one of the values that is not in the set, if any. */
-type Outside = (values: readonly Id[], set: X) => Id | undefined;
+type Part = Omit<Misfit, 'set'>;
 
-/** The smallest part of a value that keeps it from being an element of its set. */
-export function misfitOf(heap: Heap, outside: Outside, whole: Misfit): Misfit {
-  const inner = partOf(heap, outside, whole);
-  return inner === undefined ? whole : misfitOf(heap, outside, inner);
-}
-
-function partOf(heap: Heap, outside: Outside, whole: Misfit): Misfit | undefined {
+/** The groups of a value's parts, each with the set that its parts must be in. */
+function memberships(heap: Heap, whole: Misfit): readonly { readonly parts: readonly Part[]; readonly set: X }[] {
   const { path, set } = whole;
-  const first = (parts: readonly Part[], of: X | undefined): Misfit | undefined => {
-    if (of === undefined || parts.length === 0) return undefined;
-    const values = parts.map((part) => part.value);
-    const found = outside(values, of);
-    const part = parts.find((one) => one.value === found);
-    return part && { ...part, set: of };
-  };
   const parts = partsOf(heap, whole);
   switch (set.k) {
     case 'fcnSet':
-      return first(parts, set.to);
+      return [{ parts, set: set.to }];
     case 'recordSet':
-      return firstOf(set.fields, (field) =>
-        first(
-          parts.filter((part) => part.path === `${path}.${field.name}`),
-          field.value,
-        ),
-      );
+      return set.fields.map(({ name, value }) => ({ parts: parts.filter((part) => part.path === `${path}.${name}`), set: value }));
     case 'times':
-      return firstOf(set.items, (item, i) => first(parts.slice(i, i + 1), item));
+      return set.items.map((item, i) => ({ parts: parts.slice(i, i + 1), set: item }));
     case 'prim':
-      return set.op === 'SUBSET' ? first(elementsOf(heap, whole), set.args[0]) : undefined;
-    case 'call': {
-      if (set.op.k !== 'op' || set.op.recursive) return undefined;
-      const [only] = set.args;
-      if (set.op.native === 'Sequences!Seq') return only === undefined || only.k === 'opArg' ? undefined : first(parts, only);
-      return set.args.length > 0 || set.op.native !== undefined || set.op.body === undefined
-        ? undefined
-        : { ...whole, set: bodyOf(set.op) };
-    }
+      return set.op === 'SUBSET' ? [{ parts: elementsOf(heap, whole), set: nth(set.args, 0) }] : [];
+    case 'call':
+      return set.op.k === 'op' && set.op.native === 'Sequences!Seq' ? [{ parts, set: asExpression(nth(set.args, 0)) }] : [];
     default:
-      return undefined;
+      return [];
   }
-}
-
-type Part = Omit<Misfit, 'set'>;
-
-function firstOf<T>(items: readonly T[], misfit: (item: T, i: number) => Misfit | undefined): Misfit | undefined {
-  for (const [i, item] of items.entries()) {
-    const found = misfit(item, i);
-    if (found !== undefined) return found;
-  }
-  return undefined;
 }
 
 /** The values of a function, a record or a sequence. */

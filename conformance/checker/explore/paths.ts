@@ -17,7 +17,7 @@ export interface Reached {
 export function traceOf(program: Program, reached: Reached, canonical: Canonical | undefined, stop: Stop | undefined): Trace | undefined {
   if (stop === undefined || (stop.at < 0 && stop.last === undefined)) return undefined;
   const states = stop.at < 0 ? [] : behaviourOf(program, reached, canonical, reached.path(stop.at));
-  const tail = stop.last === undefined ? [] : [{ values: stop.last, action: label(program, stop.action ?? -1) }];
+  const tail = stop.last === undefined ? [] : [{ values: stop.last, action: labelOf(program, stop.action ?? -1) }];
   return { variables: program.model.module.variables.map((v) => v.name), states: [...states, ...tail] };
 }
 
@@ -28,7 +28,18 @@ export function behaviourOf(
   canonical: Canonical | undefined,
   numbers: readonly number[],
 ): Trace['states'] {
-  return program.model.run.aside(() => new Replayer(program, reached, canonical).follow(numbers));
+  const { run } = program.model;
+  return run.aside(() => {
+    canonical ??= program.view && new Canonical(program, []);
+    run.leave();
+    let state: Regenerated | undefined;
+    return numbers.map((n, level) => {
+      // Random operators are seeded from the current state.
+      if (level > 0) run.enter(level, fingerprintOf(program));
+      state = regenerate(program, canonical, state, { a: reached.fingerprintA(n), b: reached.fingerprintB(n) });
+      return { values: state.values, action: labelOf(program, state.action) };
+    });
+  });
 }
 
 /**
@@ -53,77 +64,52 @@ export function lassoTrace(
 /** Thrown if no behaviour passes through the recorded states, which can happen when VIEW or SYMMETRY merges states. */
 export class LostPath extends Error {}
 
-function label(program: Program, action: number): ActionLabel | undefined {
+/** The label of an action instance. The initial predicate, whose number is -1, has none. */
+export function labelOf(program: Program, action: number): ActionLabel | undefined {
   const i = program.instances[action];
   return i === undefined ? undefined : { name: i.name, parameters: i.parameters };
 }
 
-/** Finds the states of a path of fingerprints by generating successors anew. */
-class Replayer implements Sink {
-  action = -1;
-  readonly steps = false;
-  private a = 0;
-  private b = 0;
-  private wantA = 0;
-  private wantB = 0;
-  private hit: { row: Int32Array; values: readonly number[]; action: number; fpA: number; fpB: number } | undefined;
-  private readonly program: Program;
-  private readonly reached: Reached;
-  private readonly canonical: Canonical | undefined;
+interface Regenerated {
+  readonly row: Int32Array;
+  readonly values: readonly number[];
+  readonly action: number;
+  /** The fingerprint of the row, regardless of SYMMETRY and VIEW. */
+  readonly plain: Fingerprint;
+}
 
-  constructor(program: Program, reached: Reached, canonical: Canonical | undefined) {
-    this.program = program;
-    this.reached = reached;
-    this.canonical = canonical ?? (program.view && new Canonical(program, []));
-  }
+type Fingerprint = Pick<Canonical, 'a' | 'b'>;
 
-  offer(fpA: number, fpB: number): boolean {
-    this.a = fpA;
-    this.b = fpB;
-    return this.hit === undefined;
+/** Generates the successors of `from`, or the initial states, and returns the first state with the wanted fingerprint. @throws LostPath */
+function regenerate(program: Program, canonical: Canonical | undefined, from: Regenerated | undefined, wanted: Fingerprint): Regenerated {
+  let plain = wanted;
+  let found: Regenerated | undefined;
+  const sink: Sink = {
+    action: -1,
+    steps: false,
+    offer(a, b) {
+      plain = { a, b };
+      return found === undefined;
+    },
+    take() {
+      canonical?.compute();
+      const { a, b } = canonical ?? plain;
+      if (a !== wanted.a || b !== wanted.b || !all(program.constraints)) return;
+      // A forbidden step may lead to another state with the same view.
+      if (canonical !== undefined && sink.action >= 0 && !all(program.actionConstraints)) return;
+      const row = new Int32Array(program.rowLength());
+      program.store(row, 0);
+      found = { row, values: program.readT(), action: sink.action, plain };
+    },
+  };
+  program.setSink(sink);
+  if (from === undefined) {
+    program.model.run.begin(true);
+    program.init();
+  } else {
+    program.load(from.row, 0, from.plain.a, from.plain.b);
+    program.next();
   }
-
-  take(): void {
-    const { program, canonical } = this;
-    canonical?.compute();
-    const { a, b } = canonical ?? { a: this.a, b: this.b };
-    if (a !== this.wantA || b !== this.wantB || !all(program.constraints)) return;
-    // A forbidden step may lead to another state with the same view.
-    if (canonical !== undefined && this.action >= 0 && !all(program.actionConstraints)) return;
-    const row = new Int32Array(program.rowLength());
-    program.store(row, 0);
-    this.hit = { row, values: program.readT(), action: this.action, fpA: this.a, fpB: this.b };
-  }
-
-  /** The result of `take`. It is a method, because TypeScript cannot see that generated code calls `take`. */
-  private taken(): Replayer['hit'] {
-    return this.hit;
-  }
-
-  follow(path: readonly number[]): { values: readonly number[]; action: ActionLabel | undefined }[] {
-    const { program, reached } = this;
-    program.setSink(this);
-    const out: { values: readonly number[]; action: ActionLabel | undefined }[] = [];
-    const { run } = program.model;
-    run.leave();
-    for (const n of path) {
-      // Random operators are seeded from the current state.
-      if (out.length > 0) run.enter(out.length, fingerprintOf(program));
-      this.wantA = reached.fingerprintA(n);
-      this.wantB = reached.fingerprintB(n);
-      const before = this.hit;
-      this.hit = undefined;
-      if (before === undefined) {
-        run.begin(true);
-        program.init();
-      } else {
-        program.load(before.row, 0, before.fpA, before.fpB);
-        program.next();
-      }
-      const found = this.taken();
-      if (found === undefined) throw new LostPath('internal: a recorded state could not be generated again');
-      out.push({ values: found.values, action: label(program, found.action) });
-    }
-    return out;
-  }
+  if (found === undefined) throw new LostPath('internal: a recorded state could not be generated again');
+  return found;
 }

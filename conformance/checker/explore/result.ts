@@ -93,6 +93,27 @@ export interface CheckResult {
   readonly audit?: AuditSummary;
 }
 
+/** A result that says that nothing was explored. */
+export function emptyResult(verdict: Verdict, seconds: number): CheckResult {
+  return {
+    verdict,
+    property: undefined,
+    message: undefined,
+    error: undefined,
+    generated: 0,
+    distinct: 0,
+    depth: 0,
+    queue: 0,
+    complete: false,
+    seconds,
+    initial: 0,
+    actions: [],
+    collisionProbability: 0,
+    memory: { visited: 0, frontier: 0, values: 0, disk: 0 },
+    trace: undefined,
+  };
+}
+
 export interface Progress {
   readonly generated: number;
   readonly distinct: number;

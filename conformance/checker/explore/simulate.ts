@@ -4,21 +4,20 @@
  */
 
 import { type Audit, auditOf } from '../audit/audit.ts';
-import type { AuditMode } from '../audit/opinion.ts';
 import { usageError } from '../common/errors.ts';
-import type { Counted } from '../compile/actions/guards.ts';
 import { hasEffects, usesChance, usesRegisters } from '../compile/analysis/analysis.ts';
 import type { Program } from '../compile/program/program.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
-import { actionsOf, emptyResult, withoutSearch, withPostconditions } from './check.ts';
+import { withoutSearch, withPostconditions, type CheckOptions } from './check.ts';
 import { confirmed } from './confirm.ts';
-import type { CheckResult, Progress, Trace } from './result.ts';
+import type { CheckResult, Trace } from './result.ts';
 import { withProgram } from './stepper.ts';
 import { Visited } from './visited.ts';
 import { isLast, isSampled, labelled, type Run, Transcript, Walker, type WalkOptions } from './walker.ts';
+import { resultOf } from './expand.ts';
 
-export interface SimulateOptions {
+export interface SimulateOptions extends Pick<CheckOptions, 'checkDeadlock' | 'onProgress' | 'onPrint' | 'coverage' | 'audit'> {
   /** The number of behaviours. */
   readonly runs: number;
   /** The maximum number of steps in one behaviour. */
@@ -33,17 +32,8 @@ export interface SimulateOptions {
   readonly keep?: boolean;
   /** No new behaviour starts after this many seconds. Default: no limit. */
   readonly seconds?: number | undefined;
-  /** Overrides CHECK_DEADLOCK. */
-  readonly checkDeadlock?: boolean;
   /** Skips the parts of properties that constrain the initial state, as TLC does. Default: false. */
   readonly skipsInitial?: boolean;
-  readonly onProgress?: (p: Progress) => void;
-  /** Where TLC's Print and PrintT write. */
-  readonly onPrint?: (text: string) => void;
-  /** Count how often each guard of an action is true and false. */
-  readonly coverage?: Counted;
-  /** As in `CheckOptions`. */
-  readonly audit?: AuditMode | undefined;
 }
 
 /** The result of a simulation. `ok` means only that no violation was found, so `complete` is false unless there was nothing to explore. */
@@ -105,7 +95,7 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
       try {
         return simulation.run(runs);
       } finally {
-        simulation.close();
+        simulation.crew.close();
       }
     },
     { coverage: options.coverage, temporal: model.liveness.length > 0 && 'walks', onPrint: (text) => transcript.print(text) },
@@ -150,25 +140,20 @@ export function walkAlone(walker: Walker, first: number, count: number, look: ()
   return done;
 }
 
-/** The maximum number of behaviours in a round. Each depends only on earlier rounds. */
-const ROUND = 128;
-
 /**
- * The size of a round. Behaviours prefer states that earlier rounds did not visit. Within a round they are independent, so threads can run them in parallel.
- * The first rounds are short, because most states are new then. With registers or random operators, a round has one behaviour.
+ * The maximum number of behaviours in a round. Behaviours prefer states that earlier rounds did not visit. Within a round they are independent, so
+ * threads can run them in parallel. With registers or random operators, a round has one behaviour.
  */
-function roundFrom(first: number, atMost: number): number {
-  return Math.min(Math.max(1, first), atMost);
-}
+const ROUND = 128;
 
 /** Accumulates the results of the behaviours so far. */
 class Simulation {
+  readonly crew: Crew;
   private readonly program: Program;
   private readonly options: SimulateOptions;
   private readonly transcript: Transcript;
   private readonly seconds: () => number;
   private readonly walker: Walker;
-  private readonly crew: Crew;
   private readonly audit: Audit | undefined;
   /** The maximum number of behaviours in a round. */
   private readonly round: number;
@@ -210,7 +195,8 @@ class Simulation {
     const { seconds = Number.POSITIVE_INFINITY } = this.options;
     for (let first = 0; first < runs; ) {
       if (first > 0 && this.seconds() > seconds) return this.result(first, undefined);
-      const count = Math.min(roundFrom(first, this.round), runs - first);
+      // The first rounds are short, because most states are new then.
+      const count = Math.min(Math.max(1, first), this.round, runs - first);
       const traces = first + 1;
       model.run.statistics = () => this.statistics(traces);
       for (const run of this.crew.round(first, count)) {
@@ -220,10 +206,6 @@ class Simulation {
       first += count;
     }
     return this.result(runs, undefined);
-  }
-
-  close(): void {
-    this.crew.close();
   }
 
   private accept(run: Run): void {
@@ -280,25 +262,21 @@ class Simulation {
     return { mean, variance: Math.max(0, this.squares / runs - mean ** 2) };
   }
 
-  private trace({ instances, states }: Run): Trace {
+  private trace(run: Run): Trace {
     const { program } = this;
-    return { variables: program.model.module.variables.map((v) => v.name), states: labelled(program, instances, states) };
+    return { variables: program.model.module.variables.map((v) => v.name), states: labelled(program, run) };
   }
 
   /** @param last the behaviour that ended the simulation */
   private result(runs: number, last: Run | undefined): SimulateResult {
-    const { generated, known, depth, initial, options } = this;
+    const { generated, known, depth, initial, taken, found, options } = this;
     const coverage = this.program.coverage(this.guards);
     return {
-      ...emptyResult(last?.end?.verdict ?? 'ok', this.seconds()),
-      property: last?.end?.property,
-      message: last?.end?.message,
-      error: last?.end?.error,
-      generated,
-      distinct: known.count,
+      ...resultOf(this.program, { generated, distinct: known.count, initial, taken, found }, last?.end),
+      // A collision hides no state from a simulation.
+      collisionProbability: 0,
+      seconds: this.seconds(),
       depth,
-      initial,
-      actions: actionsOf(this.program, { taken: this.taken, found: this.found }),
       trace: last?.end?.trace ?? (last?.end === undefined || last.states.length === 0 ? undefined : this.trace(last)),
       simulation: { runs, depth: options.depth, seed: options.seed },
       behaviours: this.behaviours,

@@ -12,6 +12,7 @@ import { type Heap, K_FN, K_REC, K_STR } from '../values/heap.ts';
 import type { ActionLabel, Trace } from './result.ts';
 import { learnLayout } from './sampling.ts';
 import { Visited } from './visited.ts';
+import { nth } from '../common/cast.ts';
 
 /** A successor: its label and the values of the variables, as ids of the model's heap. */
 export interface Successor {
@@ -68,18 +69,14 @@ export class KeptProgram {
   }
 }
 
-/** The label of an action instance. */
-export function labelOf(program: Program, instance: number): ActionLabel {
-  const i = program.instances[instance];
-  if (i === undefined) throw new Error('internal: no such action instance');
-  return { name: i.name, parameters: i.parameters };
-}
-
 /** The successors of a state given by its values. The program's sink is replaced. */
 export function successorsOf(program: Program, values: readonly number[]): readonly Successor[] {
   loadValues(program, values);
   const found: Successor[] = [];
-  const take = (): void => void found.push({ instance: sink.action, label: labelOf(program, sink.action), values: program.readT() });
+  const take = (): void => {
+    const { name, parameters } = nth(program.instances, sink.action);
+    found.push({ instance: sink.action, label: { name, parameters }, values: program.readT() });
+  };
   const sink: Sink = { action: -1, steps: false, offer: () => true, take };
   program.setSink(sink);
   program.next();

@@ -11,6 +11,7 @@ import { Heap, K_MODEL, type Permutation } from '../values/heap.ts';
 import { RowGroup } from './row-group.ts';
 import { RowSums } from './row-sums.ts';
 import { Signatures } from './signatures.ts';
+import { elementsOf } from '../compile/natives/support.ts';
 
 /** Nine model values have fewer permutations. All of them are kept in memory. */
 const MAX_PERMUTATIONS = 1_000_000;
@@ -19,34 +20,18 @@ const MAX_PERMUTATIONS = 1_000_000;
 export function permutationsOf(model: Model): readonly Permutation[] {
   const { symmetry, heap } = model;
   if (symmetry === undefined) return [];
+  const refuse = (why: string): never => {
+    throw new TlaError('config', `The symmetry ${symmetry.name} ${why}`, symmetry.x.loc);
+  };
   const set = evaluateConstant(createGen(model, plainLayout(model.module)), symmetry.x, undefined);
-  if (set === undefined || !heap.isSet(set))
-    throw new TlaError(
-      'config',
-      `The symmetry ${symmetry.name} is not a set of permutations${set === undefined ? ', or is too large to list' : ''}`,
-      symmetry.x.loc,
-    );
-  const explicit = heap.norm(set);
-  const generators: Permutation[] = [];
-  for (let i = 0; i < heap.size(explicit); i++) {
-    const f = heap.elem(explicit, i);
-    const domain = heap.domain(f);
-    const map = new Map<number, number>();
-    for (let k = 0; k < heap.size(domain); k++) {
-      const key = heap.elem(domain, k);
-      if (heap.kind(key) !== K_MODEL || heap.kind(heap.fnValue(f, k)) !== K_MODEL)
-        throw new TlaError('config', `The symmetry ${symmetry.name} permutes values that are not model values`, symmetry.x.loc);
-      map.set(key, heap.fnValue(f, k));
-    }
-    generators.push(map);
-  }
-  const group = closure(generators);
-  if (group !== undefined) return group;
-  throw new TlaError(
-    'config',
-    `The symmetry ${symmetry.name} has more than ${MAX_PERMUTATIONS} permutations. Make it smaller`,
-    symmetry.x.loc,
-  );
+  if (set === undefined) return refuse('is not a set of permutations, or is too large to list');
+  if (!heap.isSet(set)) return refuse('is not a set of permutations');
+  const modelValue = (value: number): number =>
+    heap.kind(value) === K_MODEL ? value : refuse('permutes values that are not model values');
+  const permutation = (f: number): Permutation =>
+    new Map(elementsOf(heap, heap.domain(f)).map((key, i) => [modelValue(key), modelValue(heap.fnValue(f, i))]));
+  const generators = elementsOf(heap, heap.norm(set)).map(permutation);
+  return closure(generators) ?? refuse(`has more than ${MAX_PERMUTATIONS} permutations. Make it smaller`);
 }
 
 /**

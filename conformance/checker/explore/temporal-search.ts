@@ -30,7 +30,6 @@ export function* withLiveness(
   temporal: Temporal,
   options: SearchOptions,
   explore: (options: SearchOptions) => InParts<Explored>,
-  resultOf: (search: Explored) => CheckResult,
 ): InParts<CheckResult> {
   const graph = new BehaviourGraph(temporal.atoms);
   const judge = new TemporalJudge(
@@ -45,7 +44,7 @@ export function* withLiveness(
     options.onInitial?.(found);
   };
   const search = yield* explore(isRecorded ? { ...options, graph, onInitial, onExpanded: (n) => judge.stop(roots, n) } : options);
-  const result = resultOf(search);
+  const result = search.result();
   // A search that was ended early may already contain a cycle that violates a property.
   const fair = result.verdict === 'ok' && options.cycles !== 'never' ? yield* judge.judge(roots) : undefined;
   const { found } = judge;
@@ -71,10 +70,7 @@ export function* withLiveness(
   return { ...result, ...(isVacuous ? { vacuous: liveness.map(({ name }) => name) } : {}) };
 }
 
-function violationOf(
-  property: string,
-  isOfCycles: boolean,
-): Pick<CheckResult, 'verdict'> & { readonly property: string; readonly message: string } {
+export function violationOf(property: string, isOfCycles: boolean): Required<Pick<Stop, 'verdict' | 'property' | 'message'>> {
   return { verdict: isOfCycles ? 'liveness' : 'safety', property, message: `Property ${property} is violated` };
 }
 

@@ -127,13 +127,7 @@ export class Frontier {
   /** Appends the next state of a program. */
   push(program: Program): void {
     const need = this.top + program.rowLength();
-    if (need > this.rows.length) {
-      let size = this.rows.length * 2;
-      while (size < need) size *= 2;
-      const rows = new Int32Array(size);
-      rows.set(this.rows.subarray(0, this.top));
-      this.rows = rows;
-    }
+    while (need > this.rows.length) this.rows = doubled(this.rows);
     this.top += program.store(this.rows, this.top);
     this.count += 1;
   }

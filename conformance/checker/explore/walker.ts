@@ -1,10 +1,8 @@
 /** Generates random behaviours. Each returns a record, so that the results of several threads can be merged. */
 
 import type { AuditMode } from '../audit/opinion.ts';
-import { evaluationError, type TlaError } from '../common/errors.ts';
-import type { Predicate, Program, Sink } from '../compile/program/program.ts';
-import { loadValues } from '../compile/program/program.ts';
-import type { Temporal } from '../compile/program/temporal.ts';
+import { evaluationError } from '../common/errors.ts';
+import { type Predicate, type Program, type Sink, loadValues } from '../compile/program/program.ts';
 import { LayoutMismatch } from '../compile/runtime/layout.ts';
 import type { StepTaken } from '../semantics/run.ts';
 import { Random } from '../values/chance.ts';
@@ -13,10 +11,12 @@ import { Guide } from './guided/guide.ts';
 import type { Arrival } from './guided/scout.ts';
 import { FairBehaviours, violationWithin } from './liveness.ts';
 import { whole } from './parts.ts';
-import { lassoTrace } from './paths.ts';
-import type { Trace, Verdict } from './result.ts';
-import { labelOf } from './stepper.ts';
+import { lassoTrace, labelOf } from './paths.ts';
+import { type Trace, type ActionLabel } from './result.ts';
 import { Frontier, Visited } from './visited.ts';
+import { all, type Stop } from './expand.ts';
+import { nth } from '../common/cast.ts';
+import { violationOf } from './temporal-search.ts';
 
 export interface WalkOptions {
   /** The maximum number of steps in one behaviour. */
@@ -46,16 +46,10 @@ const RARITY = 20;
 const BEYOND_ROUTE = 10;
 
 /** Why a behaviour ended before it reached the maximum length. */
-export interface End {
-  readonly verdict: Verdict;
-  readonly message: string;
-  readonly property: string | undefined;
-  readonly error: TlaError | undefined;
+export interface End extends Pick<Stop, 'verdict' | 'message' | 'property' | 'error'> {
   /** The counterexample, if it differs from the behaviour. */
-  readonly trace: Trace | undefined;
+  readonly trace?: Trace | undefined;
 }
-
-type Stopped = Pick<End, 'verdict' | 'message'> & Partial<End>;
 
 /** The record of one simulated behaviour. Action instances and guards have the same numbers in every thread, but values are ids in the walker's heap. */
 export interface Run {
@@ -75,18 +69,14 @@ export interface Run {
   readonly fingerprints: Int32Array;
   /** The output that was held back. */
   readonly prints: readonly string[];
-  readonly end: End | undefined;
+  readonly end?: End | undefined;
   /** The specification asked the simulation to end with this behaviour. */
   readonly enough: boolean;
   /** An exception that is not part of a result, such as a layout mismatch or exhausted memory. */
-  readonly thrown: unknown;
+  readonly thrown?: unknown;
 }
 
 type Outcome = Pick<Run, 'end' | 'thrown'>;
-
-function ended(end?: Stopped): Outcome {
-  return { end: end && { property: undefined, error: undefined, trace: undefined, ...end }, thrown: undefined };
-}
 
 /** Whether this behaviour ends the simulation. */
 export function isLast(run: Run): boolean {
@@ -142,11 +132,22 @@ function planned(candidates: readonly Candidate[], step: Arrival | undefined): C
 }
 
 /** The states of a behaviour, each with the action that led to it. */
-export function labelled(program: Program, instances: readonly number[], states: readonly (readonly number[])[]): Trace['states'] {
-  return states.map((values, i) => {
-    const instance = instances[i] ?? -1;
-    return { values, action: instance < 0 ? undefined : labelOf(program, instance) };
-  });
+export function labelled(program: Program, { instances, states }: Pick<Run, 'instances' | 'states'>): Trace['states'] {
+  return states.map((values, i) => ({ values, action: labelOf(program, instances[i] ?? -1) }));
+}
+
+/** The behaviour that is being generated. `Run` describes the fields. */
+class Behaviour {
+  readonly instances: number[] = [];
+  readonly states: number[][] = [];
+  readonly fingerprints: number[] = [];
+  readonly visited = new Visited();
+  readonly taken: Float64Array;
+  generated = 0;
+
+  constructor(program: Program) {
+    this.taken = new Float64Array(program.instances.length);
+  }
 }
 
 export class Walker implements Sink {
@@ -168,15 +169,10 @@ export class Walker implements Sink {
   /** The initial states. As in TLC they are generated once. */
   private start: { readonly rows: Frontier; readonly candidates: readonly Candidate[]; readonly count: number } | undefined;
   private guide: Guide | undefined;
-  private instances: number[] = [];
+  private current: Behaviour;
   private readonly everTaken: Set<number> = new Set();
   /** The action that led to the candidate being checked. */
   private judged = -1;
-  private states: number[][] = [];
-  private fingerprints: number[] = [];
-  private own: Visited = new Visited();
-  private taken: Float64Array = new Float64Array(0);
-  private generated = 0;
   private successors = 0;
   private a = 0;
   private b = 0;
@@ -186,20 +182,20 @@ export class Walker implements Sink {
     this.options = options;
     this.known = known;
     this.transcript = transcript;
+    this.current = new Behaviour(program);
   }
 
   offer(fpA: number, fpB: number): boolean {
-    this.generated += 1;
-    this.generatedInAll += 1;
+    this.passed(1);
     this.successors += 1;
-    if (this.action >= 0) this.taken[this.action] = (this.taken[this.action] ?? 0) + 1;
+    if (this.action >= 0) this.current.taken[this.action] = (this.current.taken[this.action] ?? 0) + 1;
     this.a = fpA;
     this.b = fpB;
     return true;
   }
 
   passed(states: number): void {
-    this.generated += states;
+    this.current.generated += states;
     this.generatedInAll += states;
   }
 
@@ -214,11 +210,11 @@ export class Walker implements Sink {
     if (this.action >= 0) this.demand(program.impliedActions, 'Action property');
     else if (!this.options.skipsInitial) this.demand(program.impliedInits, 'Property');
     // As in TLC, states outside the constraints are checked but never continued.
-    const inModel = program.constraints.every((p) => p.holds());
+    const inModel = all(program.constraints);
     run.action = before;
     this.judged = -1;
     if (!inModel) return;
-    if (this.action >= 0 && !program.actionConstraints.every((p) => p.holds())) return;
+    if (this.action >= 0 && !all(program.actionConstraints)) return;
     this.candidates.push({ offset: rows.top, instance: this.action, fpA: this.a, fpB: this.b });
     rows.push(program);
   }
@@ -226,8 +222,8 @@ export class Walker implements Sink {
   private demand(predicates: readonly Predicate[], kind: string): void {
     for (const p of predicates) {
       if (p.holds()) continue;
-      this.instances.push(this.action);
-      this.states.push(this.program.readT());
+      this.current.instances.push(this.action);
+      this.current.states.push(this.program.readT());
       throw new Violation(`${kind} ${p.name} is violated`, p.name);
     }
   }
@@ -235,7 +231,7 @@ export class Walker implements Sink {
   /** How often each action was taken on the way to the current state. */
   get actionsTaken(): ReadonlyMap<string, number> {
     const counts = new Map<string, number>();
-    for (const instance of [...this.instances, this.judged]) {
+    for (const instance of [...this.current.instances, this.judged]) {
       const name = this.program.instances[instance]?.name;
       if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
     }
@@ -258,7 +254,11 @@ export class Walker implements Sink {
    * @returns undefined if `goesOn` stopped it
    */
   walk(index: number, hold: boolean, goesOn: () => boolean): Run | undefined {
-    this.begin();
+    const { options, program } = this;
+    program.guardCounts?.fill(0);
+    this.current = new Behaviour(program);
+    this.judged = -1;
+    this.initial = undefined;
     const prints: string[] = [];
     this.transcript.held = hold ? prints : undefined;
     const outcome = this.guarded(index, goesOn);
@@ -266,7 +266,7 @@ export class Walker implements Sink {
     // The caller counts these states from now on.
     this.fresh = 0;
     if (outcome === undefined) return undefined;
-    const { generated, initial, taken, instances, options, program } = this;
+    const { generated, taken, instances, states, fingerprints } = this.current;
     const before = this.everTaken.size;
     for (const instance of instances) this.everTaken.add(instance);
     const isAudited = options.audit === 'all' || (options.audit === 'sample' && (isSampled(index) || this.everTaken.size > before));
@@ -274,29 +274,16 @@ export class Walker implements Sink {
     return {
       index,
       generated,
-      initial,
+      initial: this.initial,
       taken,
       guards: program.guardCounts?.slice(),
       instances,
-      states: told ? this.states : [],
-      fingerprints: Int32Array.from(this.fingerprints),
+      states: told ? states : [],
+      fingerprints: Int32Array.from(fingerprints),
       prints,
       enough: program.model.run.ended,
       ...outcome,
     };
-  }
-
-  private begin(): void {
-    this.program.guardCounts?.fill(0);
-    this.taken = new Float64Array(this.program.instances.length);
-    this.instances = [];
-    this.judged = -1;
-    this.states = [];
-    this.fingerprints = [];
-    this.own = new Visited();
-    this.generated = 0;
-    this.fresh = 0;
-    this.initial = undefined;
   }
 
   private guarded(index: number, goesOn: () => boolean): Outcome | undefined {
@@ -304,28 +291,17 @@ export class Walker implements Sink {
       this.program.setSink(this);
       const start = this.start ?? this.initialStates(index === 0);
       const outcome = this.behaviour(start, Random.forRun(this.options.seed, index), goesOn);
-      return outcome === undefined || outcome.end !== undefined ? outcome : ended(this.withoutEnd());
+      return outcome === undefined || outcome.end !== undefined ? outcome : { end: temporalViolation(this.program, this.current) };
     } catch (error) {
-      if (error instanceof Violation) return ended({ verdict: 'safety', message: error.message, property: error.property });
+      if (error instanceof Violation) return { end: { verdict: 'safety', message: error.message, property: error.property } };
       const failure = evaluationError(error);
       if (failure !== undefined) {
         failure.loc ??= this.program.position();
-        return ended({ verdict: 'error', message: failure.message, error: failure });
+        return { end: { verdict: 'error', message: failure.message, error: failure } };
       }
-      if (error instanceof RangeError || error instanceof LayoutMismatch) return { end: undefined, thrown: error };
+      if (error instanceof RangeError || error instanceof LayoutMismatch) return { thrown: error };
       throw error;
     }
-  }
-
-  /** Checks the temporal properties on the behaviour that was just generated. */
-  private withoutEnd(): Stopped | undefined {
-    const { program, states, instances } = this;
-    const { temporal } = program;
-    if (temporal === undefined || states.length === 0) return undefined;
-    const failed = failsOn(program, temporal, labelled(program, instances, states));
-    if (failed === undefined) return undefined;
-    const { name, trace } = failed;
-    return { verdict: trace.loop === undefined ? 'safety' : 'liveness', message: `Property ${name} is violated`, property: name, trace };
   }
 
   /** @param isTold whether to print and count, which only the first behaviour does, on whichever thread it runs */
@@ -336,11 +312,11 @@ export class Walker implements Sink {
     this.clear();
     run.level = 0;
     run.action = undefined;
-    run.behaviour = () => this.states;
+    run.behaviour = () => this.current.states;
     if (!isTold) transcript.held = [];
     program.init();
     transcript.held = held;
-    if (!isTold) this.generated = 0;
+    if (!isTold) this.current.generated = 0;
     this.start = { rows: this.rows, candidates: this.candidates, count: this.successors };
     this.rows = new Frontier();
     return this.start;
@@ -349,7 +325,7 @@ export class Walker implements Sink {
   private behaviour(start: NonNullable<Walker['start']>, random: Random, goesOn: () => boolean): Outcome | undefined {
     const { program, options } = this;
     const { run } = program.model;
-    run.behaviour = () => this.states;
+    run.behaviour = () => this.current.states;
     this.initial = start.count;
     let { rows } = start;
     const first = random.pick(start.candidates);
@@ -361,18 +337,18 @@ export class Walker implements Sink {
       rows = this.rows;
       this.goTo(at);
       if (!goesOn()) return undefined;
-      if (this.states.length > options.depth) break;
+      if (this.current.states.length > options.depth) break;
       this.clear();
-      run.level = this.states.length;
+      run.level = this.current.states.length;
       run.action = this.stepTaken(instance);
       program.next();
-      if (this.successors === 0 && options.checkDeadlock) return ended({ verdict: 'deadlock', message: 'Deadlock reached' });
+      if (this.successors === 0 && options.checkDeadlock) return { end: { verdict: 'deadlock', message: 'Deadlock reached' } };
       if (run.ended) break;
       // The guide has tried enough random steps beyond its route.
-      if (route.length > 0 && this.states.length > route.length + BEYOND_ROUTE) break;
-      at = planned(this.candidates, route[this.states.length]) ?? this.choose(at, random);
+      if (route.length > 0 && this.current.states.length > route.length + BEYOND_ROUTE) break;
+      at = planned(this.candidates, route[this.current.states.length]) ?? this.choose(at, random);
     }
-    return ended();
+    return {};
   }
 
   /** Asks the guide for a route. Its excursions count as generated states, but they print nothing and add nothing to the coverage. */
@@ -380,7 +356,8 @@ export class Walker implements Sink {
     const { program, transcript, options } = this;
     const initial = { ...arrival, depth: 0, row: rows.slice(offset, offset + program.load(rows, offset, arrival.fpA, arrival.fpB)) };
     this.guide ??= new Guide(program, initial, options.depth, Random.forRun(options.seed, -1));
-    const [{ held }, { checked }] = [transcript, this.guide];
+    const { held } = transcript;
+    const { checked } = this.guide;
     transcript.held = [];
     const route = this.guide.route(initial);
     transcript.held = held;
@@ -395,16 +372,16 @@ export class Walker implements Sink {
     const { rare = [] } = this.options;
     const name = (c: Candidate): string => program.instances[c.instance]?.name ?? '';
     const changes = (c: Candidate): boolean => c.fpA !== from.fpA || c.fpB !== from.fpB;
-    const fresh = (c: Candidate): boolean => this.known.find(c.fpA, c.fpB) < 0 && this.own.find(c.fpA, c.fpB) < 0;
+    const fresh = (c: Candidate): boolean => this.known.find(c.fpA, c.fpB) < 0 && this.current.visited.find(c.fpA, c.fpB) < 0;
     const common = rare.length === 0 || random.below(RARITY) === 0 ? [] : candidates.filter((c) => !rare.includes(name(c)) && changes(c));
     return random.step(common.length > 0 ? common : candidates, { name, changes, fresh });
   }
 
   private goTo({ instance, fpA, fpB }: Candidate): void {
-    this.instances.push(instance);
-    this.states.push(this.program.readS());
-    this.fingerprints.push(fpA, fpB);
-    if (this.own.add(fpA, fpB, -1) >= 0 && this.known.find(fpA, fpB) < 0) this.fresh += 1;
+    this.current.instances.push(instance);
+    this.current.states.push(this.program.readS());
+    this.current.fingerprints.push(fpA, fpB);
+    if (this.current.visited.add(fpA, fpB, -1) >= 0 && this.known.find(fpA, fpB) < 0) this.fresh += 1;
   }
 
   private clear(): void {
@@ -414,72 +391,57 @@ export class Walker implements Sink {
   }
 }
 
-// A finite behaviour represents the infinite behaviours that repeat one of its cycles or stutter in one of its states. Being cut off is not a violation.
-
-type States = Trace['states'];
-
-/** Looks for a property that fails on this behaviour. The program's states are overwritten. @returns its name, and the counterexample */
-function failsOn(program: Program, temporal: Temporal, path: States): { name: string; trace: Trace } | undefined {
-  const walk = new Walk(path);
-  const graph = walk.graph(program, temporal);
+/**
+ * Checks the temporal properties, and overwrites the program's states. A finite behaviour represents the infinite behaviours that repeat one of
+ * its cycles or stutter in one of its states. Being cut off is not a violation.
+ */
+function temporalViolation(program: Program, behaviour: Behaviour): End | undefined {
+  const { temporal } = program;
+  if (temporal === undefined || behaviour.states.length === 0) return undefined;
+  const nodes = nodesOf(labelled(program, behaviour));
+  const graph = new BehaviourGraph(temporal.atoms);
+  for (const { number, values, level, steps } of nodes) {
+    loadValues(program, values);
+    program.model.run.level = level;
+    graph.begin(number);
+    for (const { to } of steps) {
+      program.assign(to.values);
+      graph.step(to.number);
+    }
+    graph.end();
+  }
+  const statesOf = (numbers: readonly number[]): Trace['states'] =>
+    numbers.map((n, i) => {
+      const step = nodes[numbers[i - 1] ?? -1]?.steps.find(({ to }) => to.number === n);
+      return { values: nth(nodes, n).values, action: step?.action };
+    });
   const fair = new FairBehaviours(graph, 1, temporal.fairness);
   for (const { name, formula } of temporal.negated) {
     const lasso = whole(fair.lasso(formula));
     if (lasso === undefined) continue;
-    const violation = violationWithin(graph, 1, temporal.fairness, formula) ?? lasso;
-    return { name, trace: lassoTrace(program, violation, (numbers) => walk.states(numbers)) };
+    const path = violationWithin(graph, 1, temporal.fairness, formula);
+    return { ...violationOf(name, path === undefined), trace: lassoTrace(program, path ?? lasso, statesOf) };
   }
   return undefined;
 }
 
-/** The different states of a behaviour, numbered, and the steps between them. */
-class Walk {
-  private readonly path: States;
-  /** The number of each state of the behaviour. Equal states share a number. */
-  private readonly numbers: readonly number[];
-  /** The position at which each numbered state first occurs. */
-  private readonly places: readonly number[];
+/** One of the different states of a behaviour, with the level at which it first occurs and the steps that leave it. */
+interface Node {
+  readonly number: number;
+  readonly values: readonly number[];
+  readonly level: number;
+  readonly steps: { readonly to: Node; readonly action: ActionLabel | undefined }[];
+}
 
-  constructor(path: States) {
-    const known = new Map<string, number>();
-    const places: number[] = [];
-    this.numbers = path.map(({ values }, place) => {
-      const key = values.join(' ');
-      const n = known.get(key) ?? known.size;
-      if (n === known.size) places.push(place);
-      known.set(key, n);
-      return n;
-    });
-    this.path = path;
-    this.places = places;
-  }
-
-  graph(program: Program, temporal: Temporal): BehaviourGraph {
-    const graph = new BehaviourGraph(temporal.atoms);
-    const { run } = program.model;
-    this.places.forEach((place, n) => {
-      loadValues(program, this.path[place]?.values ?? []);
-      run.level = place + 1;
-      graph.begin(n);
-      this.numbers.forEach((from, i) => {
-        const next = this.path[i + 1];
-        const target = this.numbers[i + 1];
-        if (from !== n || next === undefined || target === undefined) return;
-        program.assign(next.values);
-        graph.step(target);
-      });
-      graph.end();
-    });
-    return graph;
-  }
-
-  /** The states with these numbers, one after another, each with the action that leads to it. */
-  states(numbers: readonly number[]): States {
-    return numbers.map((n, i) => {
-      const values = this.path[this.places[n] ?? 0]?.values ?? [];
-      const before = numbers[i - 1];
-      const step = this.numbers.findIndex((to, k) => k > 0 && to === n && this.numbers[k - 1] === before);
-      return { values, action: before === undefined ? undefined : this.path[step]?.action };
-    });
-  }
+function nodesOf(path: Trace['states']): readonly Node[] {
+  const nodes = new Map<string, Node>();
+  let previous: Node | undefined;
+  path.forEach(({ values, action }, i) => {
+    const key = values.join(' ');
+    const node = nodes.get(key) ?? { number: nodes.size, values, level: i + 1, steps: [] };
+    nodes.set(key, node);
+    previous?.steps.push({ to: node, action });
+    previous = node;
+  });
+  return [...nodes.values()];
 }

@@ -15,8 +15,8 @@ import {
   usesRegisters,
 } from '../../checker/index.ts';
 import type { ModelSources } from '../engine.ts';
-import { type CheckpointHead, digestOf, hasCheckpoint, openCheckpoint, removeCheckpoint, restoreCheckpointValues } from './checkpoint.ts';
-import { type Budget, ParallelSearch } from './search.ts';
+import { digestOf, hasCheckpoint, openCheckpoint, removeCheckpoint, restoreCheckpointValues } from './checkpoint.ts';
+import { type Budget, ParallelSearch, type Setup } from './search.ts';
 
 export interface ParallelOptions extends CheckOptions {
   /** The number of threads. Default: the number of processors. */
@@ -105,12 +105,7 @@ export function checkInParallel(model: Model, sources: ModelSources, options: Pa
   }
 }
 
-interface Saved {
-  readonly folder: string;
-  readonly digest: string;
-  readonly every: number;
-  readonly resume: CheckpointHead | undefined;
-}
+type Saved = NonNullable<Setup['checkpoint']> & Pick<Setup, 'resume'>;
 
 /** Resolves the checkpoint options, and opens the checkpoint to resume from. */
 function checkpointOf(sources: ModelSources, options: ParallelOptions): Saved | undefined {

@@ -259,7 +259,7 @@ export class WorkQueue implements Waiting {
       if (!Number.isNaN(block)) return block >= 0 ? this.inMemory(block) : this.fromFile(~block);
       if (this.busy) this.rest();
       else {
-        this.wait(level);
+        this.outsideGate(() => Atomics.wait(control, LEVEL, level, LOOK));
         idle();
       }
     }
@@ -356,14 +356,13 @@ export class WorkQueue implements Waiting {
     this.wakeAll();
   }
 
-  /** Waits for the next level, for at most `LOOK` milliseconds. */
-  private wait(level: number): void {
-    const { control, gate } = this;
-    gate.leave();
+  /** Runs `work` outside the gate, so that no thread that grows a table has to wait for it. */
+  outsideGate(work: () => void): void {
+    this.gate.leave();
     try {
-      Atomics.wait(control, LEVEL, level, LOOK);
+      work();
     } finally {
-      gate.enter();
+      this.gate.enter();
     }
   }
 
@@ -376,14 +375,10 @@ export class WorkQueue implements Waiting {
   /** Returns a partly expanded block to the queue. */
   putBack(block: Block): void {
     const { control, words } = this;
-    const which = control[WHICH] as number;
-    if (block.count > 0) {
-      locked(control, LOCK, () => this.list(block.at / this.blockWords, which));
-      return;
-    }
-    const fresh = this.fresh(1);
-    words.set(block.words.subarray(block.at, block.at + this.blockWords), fresh * this.blockWords);
-    locked(control, LOCK, () => this.list(fresh, which));
+    const isCopy = block.count === 0;
+    const number = isCopy ? this.fresh(1) : block.at / this.blockWords;
+    if (isCopy) words.set(block.words.subarray(block.at, block.at + this.blockWords), number * this.blockWords);
+    locked(control, LOCK, () => this.list(number, control[WHICH] as number));
   }
 
   /** Runs `work` while the other threads go on, even to later levels. The calling thread must not hold a block, and `work` must not use values. */
@@ -392,12 +387,7 @@ export class WorkQueue implements Waiting {
       this.rest();
       this.wakeAll();
     }
-    this.gate.leave();
-    try {
-      work();
-    } finally {
-      this.gate.enter();
-    }
+    this.outsideGate(work);
   }
 
   /** Runs `work` once all threads have returned their blocks, unless the search ends first. The calling thread must not hold a block. */
@@ -407,14 +397,11 @@ export class WorkQueue implements Waiting {
     // Without the lock, a thread in `take` could miss the pause before it counts as busy.
     locked(control, LOCK, () => Atomics.store(control, PAUSED, 1));
     try {
-      gate.leave();
-      try {
+      this.outsideGate(() => {
         // A thread that ends the search never returns its block.
         for (let n = Atomics.load(control, BUSY); n > 0 && !this.ended; n = Atomics.load(control, BUSY))
           Atomics.wait(control, BUSY, n, LOOK);
-      } finally {
-        gate.enter();
-      }
+      });
       gate.alone(() => !this.ended, work);
     } finally {
       Atomics.store(control, PAUSED, 0);

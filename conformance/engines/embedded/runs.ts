@@ -1,4 +1,4 @@
-/** Shares random behaviours among threads, and serializes their results. */
+/** Shares random behaviours among threads, and serializes the results of threads. */
 import {
   type ActionLabel,
   type Counted,
@@ -116,28 +116,37 @@ export interface PackedRuns {
   readonly values: PackedValues;
 }
 
-interface PackedRun {
-  readonly run: Omit<Run, 'end' | 'thrown'>;
-  readonly end: End | undefined;
-  readonly error: PackedError | undefined;
-  readonly thrown: PackedError | { readonly k: 'mismatch'; readonly variable: number } | undefined;
+interface PackedRun extends Omit<Run, 'end' | 'thrown'> {
+  readonly end: Packed<End> | undefined;
+  readonly thrown: PackedThrown | undefined;
 }
 
 export function packRuns(heap: Heap, runs: readonly Run[]): PackedRuns {
   const packer = new ValuePacker(heap);
-  const packed = runs.map(
-    ({ end, thrown, ...run }): PackedRun => ({
-      run: { ...run, states: run.states.map((values) => values.map((v) => packer.add(v))) },
-      end: end && { ...end, error: undefined, trace: end.trace && movedTrace(end.trace, (v) => packer.add(v)) },
-      error: end?.error && packError(end.error),
+  const packed = runs
+    .map((run) => movedRun(run, (id) => packer.add(id)))
+    .map(({ end, thrown, ...run }) => ({
+      ...run,
+      end: end && packStop(end),
       thrown: thrown === undefined ? undefined : packThrown(thrown),
-    }),
-  );
+    }));
   return { runs: packed, values: packer.packed() };
 }
 
-function packThrown(thrown: unknown): PackedRun['thrown'] {
-  return thrown instanceof LayoutMismatch ? { k: 'mismatch', variable: thrown.variable } : packError(thrown);
+/** @param heap the heap that receives the values */
+export function unpackRuns(heap: Heap, { runs, values }: PackedRuns): readonly Run[] {
+  const find = unpackValues(heap, values);
+  return runs.map(({ end, thrown, ...run }) =>
+    movedRun({ ...run, end: end && unpackStop(end), thrown: thrown && unpackThrown(thrown) }, find),
+  );
+}
+
+function movedRun({ states, end, ...run }: Run, image: (id: number) => number): Run {
+  return {
+    ...run,
+    states: states.map((state) => state.map(image)),
+    end: end && { ...end, trace: end.trace && movedTrace(end.trace, image) },
+  };
 }
 
 /** Translates a trace to another heap. @param image maps a value's id to its id in that heap */
@@ -148,16 +157,27 @@ function movedTrace(trace: Trace, image: (id: number) => number): Trace {
   return { ...trace, states, ...('back' in trace ? { back: label(trace.back) } : {}) };
 }
 
-/** @param heap the heap that receives the values */
-export function unpackRuns(heap: Heap, { runs, values }: PackedRuns): readonly Run[] {
-  const find = unpackValues(heap, values);
-  return runs.map(({ run, end, error, thrown }): Run => {
-    const unpacked = error && unpackError(error);
-    return {
-      ...run,
-      states: run.states.map((state) => state.map(find)),
-      end: end && { ...end, trace: end.trace && movedTrace(end.trace, find), error: unpacked instanceof TlaError ? unpacked : undefined },
-      thrown: thrown?.k === 'mismatch' ? new LayoutMismatch(thrown.variable) : thrown && unpackError(thrown),
-    };
-  });
+/** The reason why a search or a behaviour ended, with its error as plain data. */
+export interface Packed<T> {
+  readonly stop: Omit<T, 'error'>;
+  readonly error: PackedError | undefined;
+}
+
+export function packStop<T extends End>({ error, ...stop }: T): Packed<T> {
+  return { stop, error: error && packError(error) };
+}
+
+export function unpackStop<T extends End>({ stop, error }: Packed<T>): Omit<T, 'error'> & Pick<End, 'error'> {
+  const unpacked = error && unpackError(error);
+  return { ...stop, ...(unpacked instanceof TlaError && { error: unpacked }) };
+}
+
+export type PackedThrown = PackedError | { readonly k: 'mismatch'; readonly variable: number };
+
+export function packThrown(thrown: unknown): PackedThrown {
+  return thrown instanceof LayoutMismatch ? { k: 'mismatch', variable: thrown.variable } : packError(thrown);
+}
+
+export function unpackThrown(packed: PackedThrown): Error {
+  return packed.k === 'mismatch' ? new LayoutMismatch(packed.variable) : unpackError(packed);
 }

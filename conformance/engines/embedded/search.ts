@@ -3,15 +3,12 @@
  * the same level, so a complete search has the same counts and depth as with one thread. At a violation, both depend on how far the other threads got.
  */
 import {
-  type ActionCoverage,
   behaviourOf,
   type Counted,
   ENDED,
   type Explored,
-  type Gate,
   GraphAssembly,
   Heap,
-  LayoutMismatch,
   limitReached,
   mergeCoverage,
   type Program,
@@ -20,8 +17,11 @@ import {
   type Stop,
   type Trace,
   traceOf,
+  type CheckResult,
+  type Progress,
+  resultOf,
 } from '../../checker/index.ts';
-import { dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/index-node.ts';
+import { dismissHelper, type Helper, hearHelper, startHelper } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { type CheckpointHead, restoreCheckpointStates, type SearchParts, saveCheckpoint } from './checkpoint.ts';
 import { reserveQueue } from './queue.ts';
@@ -36,11 +36,11 @@ import {
   STOPPED,
   tallyBytes,
   temporalText,
-  unpackStop,
   type WorkerMessage,
   type WorkerReport,
   type WorkerStart,
 } from './worker.ts';
+import { unpackStop, unpackThrown } from './runs.ts';
 
 /** The memory budget, in bytes. */
 export interface Budget {
@@ -71,20 +71,20 @@ export interface Setup {
 const REPORT = 100;
 
 export class ParallelSearch implements Explored {
-  stop: Stop | undefined;
-  complete = false;
+  private stop: Stop | undefined;
+  private failure: Error | undefined;
   private readonly program: Program;
   private readonly options: SearchOptions;
   private readonly setup: Setup;
   private readonly isExhaustive: boolean;
   private readonly shared: SharedSearch;
   private readonly control: Int32Array;
-  private readonly gate: Gate;
   private readonly worker: SearchWorker;
   private readonly reports: WorkerReport[] = [];
   private helpers: Helper[] = [];
   private started = 0;
   private spoken = 0;
+  private saved = 0;
   private assembly: GraphAssembly | undefined;
   /** The level that was being searched when the graph was last extended. */
   private assembledAt = 0;
@@ -110,9 +110,8 @@ export class ParallelSearch implements Explored {
     };
     if (setup.resume !== undefined) options.watch?.restore(setup.resume.witnesses);
     if (heap.gate === undefined) throw new Error('internal: the values are not shared');
-    this.gate = heap.gate;
     this.control = new Int32Array(this.shared.control);
-    this.worker = new SearchWorker(program, { ...options, isExhaustive: this.isExhaustive }, this.shared, this.gate, 0);
+    this.worker = new SearchWorker(program, { ...options, isExhaustive: this.isExhaustive }, this.shared, heap.gate, 0);
   }
 
   /**
@@ -147,8 +146,9 @@ export class ParallelSearch implements Explored {
     const { graph, onInitial } = this.options;
     this.worker.init();
     if (graph === undefined || this.worker.stop !== undefined) return;
-    this.assembly = new GraphAssembly(graph, this.distinct);
-    onInitial?.({ generated: this.initial, distinct: this.distinct });
+    const { initial, distinct } = this.worker.expander;
+    this.assembly = new GraphAssembly(graph, distinct);
+    onInitial?.({ generated: initial, distinct });
   }
 
   /** Extends the graph as far as the threads' pieces allow, and ends the search if it violates a temporal property. */
@@ -171,8 +171,6 @@ export class ParallelSearch implements Explored {
     return { values: this.shared.values, states: this.worker.states, queue: this.worker.queue };
   }
 
-  private saved = 0;
-
   /** Saves a checkpoint, if checkpoints are enabled. */
   private save(): void {
     const { checkpoint } = this.setup;
@@ -180,12 +178,11 @@ export class ParallelSearch implements Explored {
     const { folder, digest } = checkpoint;
     const started = performance.now();
     this.worker.queue.whilePaused(() => {
-      const { taken, found, generated, distinct, initial } = this;
       const head = {
         digest,
         layout: this.program.layout,
         isExhaustive: this.isExhaustive,
-        tally: { generated, distinct, initial, taken, found },
+        tally: this.worker.tally(),
         expanded: this.worker.expandedByAll(),
         depth: this.worker.queue.depth,
         witnesses: this.options.watch?.save(),
@@ -207,8 +204,7 @@ export class ParallelSearch implements Explored {
     this.hear();
     if (this.setup.checkpoint !== undefined && now - this.saved > this.setup.checkpoint.every) this.save();
     try {
-      const { generated, distinct, depth, queue } = this;
-      this.options.onProgress?.({ generated, distinct, depth, queue, seconds: (now - this.started) / 1000 });
+      this.options.onProgress?.({ ...this.progress(), seconds: (now - this.started) / 1000 });
     } catch (error) {
       // `onProgress` throws to stop the search. Saving is safe here, because this thread holds no block.
       this.save();
@@ -243,23 +239,21 @@ export class ParallelSearch implements Explored {
   }
 
   private awaitHelpers(): void {
-    const { control, gate } = this;
+    const { control } = this;
     this.callHelpers();
-    gate.leave();
-    for (;;) {
-      const ready = Atomics.load(control, READY);
-      if (ready + Atomics.load(control, LEFT) >= this.helpers.length) break;
-      Atomics.wait(control, READY, ready, REPORT);
-    }
-    gate.enter();
+    this.worker.queue.outsideGate(() => {
+      for (;;) {
+        const ready = Atomics.load(control, READY);
+        if (ready + Atomics.load(control, LEFT) >= this.helpers.length) break;
+        Atomics.wait(control, READY, ready, REPORT);
+      }
+    });
   }
 
   /** Handles the helpers' pending messages. */
   private hear(): void {
     for (const helper of this.helpers) hearHelper(helper, (message: WorkerMessage) => this.take(message));
   }
-
-  private failure: Error | undefined;
 
   private take(message: WorkerMessage): void {
     if (message.k === 'print') this.setup.onPrint(message.text);
@@ -268,16 +262,12 @@ export class ParallelSearch implements Explored {
       this.reports.push(message.report);
       if (message.report.audit !== undefined) this.options.audit?.add(message.report.audit);
       for (const [about, text] of message.report.warnings) this.program.model.run.warn(about, text);
-    } else if (message.k === 'mismatch') this.failure ??= new LayoutMismatch(message.variable);
-    else this.failure ??= unpackError(message.error);
+    } else this.failure ??= unpackThrown(message.error);
   }
 
   /** Waits for the helpers that have joined, and terminates all helpers. */
   private collect(): void {
-    const { control, gate } = this;
-    gate.leave();
-    awaitLeaving(control);
-    gate.enter();
+    this.worker.queue.outsideGate(() => awaitLeaving(this.control));
     try {
       this.hear();
     } finally {
@@ -295,61 +285,32 @@ export class ParallelSearch implements Explored {
     if (violation !== undefined && violation.at !== this.stop?.at) this.stop = violation;
     if (this.stop === undefined && Atomics.load(control, STOPPED) !== 0)
       throw new Error('internal: a thread stopped the search and did not say why');
-    if (this.stop === undefined && this.depth >= options.maxDepth) this.stop = limitReached(options.maxDepth, 'levels');
-    this.complete = this.stop === undefined;
-    if (this.complete && options.graph !== undefined && options.graph.states !== this.distinct)
+    if (this.stop === undefined && worker.queue.depth >= options.maxDepth) this.stop = limitReached(options.maxDepth, 'levels');
+    if (this.stop === undefined && options.graph !== undefined && options.graph.states !== worker.tally().distinct)
       throw new Error('internal: the graph lacks states that the threads have found');
   }
 
-  get generated(): number {
-    return this.worker.generated();
+  private progress(): Omit<Progress, 'seconds'> {
+    const { worker, stop } = this;
+    const { generated, distinct } = worker.tally();
+    const depth = worker.queue.depth + (reachedNextLevel(stop, worker.queue.foundOthers) ? 1 : 0);
+    return { generated, distinct, depth, queue: Math.max(0, distinct - worker.expandedByAll()) };
   }
 
-  get distinct(): number {
-    return this.worker.distinct();
-  }
-
-  get taken(): Float64Array {
-    return this.worker.taken();
-  }
-
-  get found(): Float64Array {
-    return this.worker.found();
-  }
-
-  get initial(): number {
-    return this.worker.expander.initial;
-  }
-
-  get depth(): number {
-    return this.worker.queue.depth + (reachedNextLevel(this.stop, this.worker.queue.foundOthers) ? 1 : 0);
-  }
-
-  /** States that were found but not expanded. */
-  get queue(): number {
-    return Math.max(0, this.distinct - this.worker.expandedByAll());
-  }
-
-  get tableBytes(): number {
-    return this.worker.states.bytes();
-  }
-
-  get frontierBytes(): number {
-    return this.worker.queue.peakBytes();
-  }
-
-  /** Bytes that went to disk. */
-  get diskBytes(): number {
-    return this.worker.states.diskBytes() + this.worker.queue.diskBytes();
-  }
-
-  coverage(): readonly ActionCoverage[] | undefined {
-    const own = this.program.coverage();
-    return own && mergeCoverage([own, ...this.reports.flatMap((r) => (r.coverage === undefined ? [] : [r.coverage]))]);
-  }
-
-  trace(): Trace | undefined {
-    return traceOf(this.program, this.worker.states, this.worker.expander.canonical, this.stop);
+  result(): CheckResult {
+    const { program, worker, stop, reports } = this;
+    const { states, queue } = worker;
+    // Read the coverage first, because building the trace repeats some steps.
+    const coverage = program.coverage();
+    const disk = states.diskBytes() + queue.diskBytes();
+    return {
+      ...resultOf(program, worker.tally(), stop),
+      ...this.progress(),
+      complete: stop === undefined,
+      memory: { visited: states.bytes(), frontier: queue.peakBytes(), values: program.model.heap.bytes(), disk },
+      trace: traceOf(program, states, worker.expander.canonical, stop),
+      ...(coverage && { coverage: mergeCoverage([coverage, ...reports.map((report) => report.coverage ?? [])]) }),
+    };
   }
 
   behaviour(numbers: readonly number[]): Trace['states'] {

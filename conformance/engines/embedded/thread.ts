@@ -1,32 +1,9 @@
 /** A helper thread of a search. It loads the model again over the shared values, and works until the search is over. */
 import { type MessagePort, workerData } from 'node:worker_threads';
-import {
-  type Audit,
-  auditOf,
-  compileProgram,
-  type Gate,
-  Heap,
-  LayoutMismatch,
-  type Model,
-  type Program,
-  permutationsOf,
-  Watch,
-} from '../../checker/index.ts';
-import { packError } from '../../support/index-node.ts';
+import { auditOf, compileProgram, type Gate, Heap, type Model, type Program, permutationsOf, Watch } from '../../checker/index.ts';
 import { modelAgain } from './load.ts';
-import {
-  JOINED,
-  LEFT,
-  OVER,
-  packStop,
-  READY,
-  SearchWorker,
-  STOPPED,
-  temporalText,
-  type WorkerMessage,
-  type WorkerReport,
-  type WorkerStart,
-} from './worker.ts';
+import { JOINED, LEFT, OVER, READY, SearchWorker, STOPPED, temporalText, type WorkerMessage, type WorkerStart } from './worker.ts';
+import { packStop, packThrown } from './runs.ts';
 
 const { start, port }: { readonly start: WorkerStart; readonly port: MessagePort } = workerData;
 const { sources, shared } = start;
@@ -63,8 +40,7 @@ try {
   if (temporalText(program) !== start.temporal) throw new Error('internal: two threads compiled the temporal formulas differently');
   say(work(model, program));
 } catch (error) {
-  if (error instanceof LayoutMismatch) say({ k: 'mismatch', variable: error.variable });
-  else if (!(error instanceof TooLate)) say({ k: 'failed', error: packError(error) });
+  if (!(error instanceof TooLate)) say({ k: 'failed', error: packThrown(error) });
 } finally {
   if (isInside) heap.gate?.leave();
   count();
@@ -102,7 +78,8 @@ function work(model: Model, program: Program): WorkerMessage {
       () => {},
       (piece) => say({ k: 'piece', piece }),
     );
-    return { k: 'done', report: reportOf(program, worker, audit) };
+    const stop = worker.stop && packStop(worker.stop);
+    return { k: 'done', report: { stop, coverage: program.coverage(), audit: audit?.summary, warnings: model.run.warnings } };
   } catch (error) {
     // The search must stop, because this thread's block is lost.
     Atomics.compareExchange(control, STOPPED, 0, start.index + 1);
@@ -111,8 +88,4 @@ function work(model: Model, program: Program): WorkerMessage {
   } finally {
     worker.close();
   }
-}
-
-function reportOf(program: Program, { stop }: SearchWorker, audit: Audit | undefined): WorkerReport {
-  return { stop: packStop(stop), coverage: program.coverage(), audit: audit?.summary, warnings: program.model.run.warnings };
 }

@@ -35,7 +35,10 @@ export class Abstraction {
   private readonly classes: number[][];
 
   constructor({ layout, model: { heap } }: Program, processes: readonly number[], initial: Int32Array) {
-    [this.heap, this.processes, this.initial, this.row] = [heap, processes, initial, initial];
+    this.heap = heap;
+    this.processes = processes;
+    this.initial = initial;
+    this.row = initial;
     const shared = processes.length;
     const columns = new Map<string, Cell[]>();
     const add = (name: string, cell: Cell): unknown => columns.get(name)?.push(cell) ?? columns.set(name, [cell]);
@@ -49,7 +52,8 @@ export class Abstraction {
       }
       let at = slot;
       (shape.k === 'fn' ? shape.keys : shape.fields).forEach((key, i) => {
-        const [part, p] = [shape.k === 'fn' ? shape.elem : nth(shape.elems, i), processes.indexOf(key)];
+        const part = shape.k === 'fn' ? shape.elem : nth(shape.elems, i);
+        const p = processes.indexOf(key);
         divide(part, at, p < 0 && heap.kind(key) === K_STR ? `${name}.${i}` : name, owner === shared && p >= 0 ? p : owner);
         at += part.size;
       });
@@ -99,7 +103,8 @@ export class Abstraction {
     // If a process has several cells, their ranks would give too many classes.
     const rivals = column[0]?.owner === column[1]?.owner ? [] : values;
     column.forEach((cell, i) => {
-      const [value, { owner }] = [nth(values, i), cell];
+      const value = nth(values, i);
+      const { owner } = cell;
       if (value !== this.valueOf(cell, this.initial))
         classes[owner] = (nth(classes, owner) + mixA(this.classOf(value, owner, rivals), 0)) | 0;
     });

@@ -69,7 +69,10 @@ export class Guide {
 
   constructor(program: Program, initial: Place, depth: number, random: Random) {
     program.load(initial.row, 0, initial.fpA, initial.fpB);
-    [this.scout, this.moves, this.depth, this.random] = [new Scout(program), new Moves(program, program.readS()), depth, random];
+    this.scout = new Scout(program);
+    this.moves = new Moves(program, program.readS());
+    this.depth = depth;
+    this.random = random;
     this.abstraction = new Abstraction(program, this.moves.processes, initial.row);
     this.actions = this.moves.ofAction.map((moves) => ({ moves, scripts: [], taken: 0, tries: 1, successes: 1 }));
   }
