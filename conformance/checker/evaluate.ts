@@ -7,9 +7,8 @@ import { plainLayout } from './compile/runtime/layout.ts';
 import type { ResolvedModule, X } from './semantics/ir.ts';
 import { levelOf } from './semantics/levels.ts';
 import { buildModel } from './semantics/model.ts';
-import { type ModuleReader, resolveModule } from './semantics/modules.ts';
+import { type ModuleReader, loadModule } from './semantics/modules.ts';
 import { parseConfig } from './syntax/config.ts';
-import { parseModule, parseModules } from './syntax/parser.ts';
 import { Heap } from './values/heap.ts';
 
 export interface EvaluateOptions {
@@ -45,11 +44,7 @@ export function evaluateExpression(expression: string, options: EvaluateOptions 
     '',
   ].join('\n');
   const source: Source = { path: `${MODULE}.tla`, text };
-  const module = resolveModule(parseModule(source), {
-    read: options.read ?? (() => undefined),
-    parse: parseModule,
-    parseAll: parseModules,
-  });
+  const module = loadModule(source, options.read ?? (() => undefined));
   return evaluateDefinition(module, 'Value', options.onPrint);
 }
 

@@ -1,10 +1,8 @@
 /** The TLA+ engine. It loads a specification with its configuration, and checks or simulates it. */
 import type { Source } from './common/errors.ts';
-import type { ResolvedModule } from './semantics/ir.ts';
 import { buildModel, type Model } from './semantics/model.ts';
-import { type ModuleReader, resolveModule } from './semantics/modules.ts';
+import { type ModuleReader, loadModule } from './semantics/modules.ts';
 import { parseConfig } from './syntax/config.ts';
-import { parseModule, parseModules } from './syntax/parser.ts';
 import { Heap } from './values/heap.ts';
 
 export { caretLines, type ErrorClass, exitCodeOf, formatLoc, type Loc, type Source, TlaError } from './common/errors.ts';
@@ -18,14 +16,9 @@ export { type CoverageSummary, mergeCoverage, summarizeCoverage } from './explor
 export { learnLayout } from './explore/sampling.ts';
 export { type SimulateOptions, type SimulateResult, simulateModel } from './explore/simulate.ts';
 export type { Model } from './semantics/model.ts';
-export type { ModuleReader } from './semantics/modules.ts';
+export { loadModule, type ModuleReader } from './semantics/modules.ts';
 export { MAX_SEED } from './values/chance.ts';
 export { Heap } from './values/heap.ts';
-
-/** Parses and resolves a module and the modules that it imports. @throws TlaError */
-export function loadModule(source: Source, read: ModuleReader): ResolvedModule {
-  return resolveModule(parseModule(source), { read, parse: parseModule, parseAll: parseModules });
-}
 
 /** Loads a module and applies a configuration to it. @param heap stores the model's values @throws TlaError */
 export function loadModel(source: Source, config: Source, read: ModuleReader, heap: Heap = new Heap()): Model {

@@ -5,7 +5,7 @@ import { createGen } from '../compile/program/evaluate.ts';
 import { both, type Formula } from '../compile/program/temporal.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { attempt } from '../compile/runtime/tentative.ts';
-import { forEachChild, type Named, type X } from '../semantics/ir.ts';
+import { type Named, type X, calledBody, subexpressionsOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Logic } from '../vacuity/logic.ts';
 import { isPartlyTested, partIdIn } from '../vacuity/tested.ts';
@@ -138,12 +138,8 @@ function isSymmetric(g: Gen, formula: X): boolean {
     seen.add(x);
     const value = g.constantOf(x);
     if (value !== undefined && heap.isSettled(value)) return permutations.every((p) => heap.permute(value, p) === value);
-    const op = x.k === 'call' ? x.op : undefined;
-    let isAlike = op?.k !== 'op' || op.body === undefined || visit(op.body);
-    forEachChild(x, (child) => {
-      isAlike &&= visit(child);
-    });
-    return isAlike;
+    const body = calledBody(x);
+    return (body === undefined || visit(body)) && subexpressionsOf(x).every(visit);
   };
   return permutations.length === 0 || attempt(g.model, () => visit(formula)) === true;
 }

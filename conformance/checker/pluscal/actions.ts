@@ -1,9 +1,19 @@
 /** Steps become actions: a program counter says which is next, calls and returns change a stack, and a `while` becomes an `if`. */
-import { Expression, type NewWord } from './expression.ts';
-import { Mistake, type Place } from './mistake.ts';
-import { type Algorithm, type Assignment, type Block, block, type Procedure, type Process, type Statement, type Step } from './tree.ts';
-
-const NOWHERE: Place = { line: 0, col: 0 };
+import { Expression, type NewWord, inserted } from './expression.ts';
+import { Mistake, type Place, NOWHERE } from './mistake.ts';
+import {
+  type Algorithm,
+  type Assignment,
+  type Block,
+  block,
+  type Procedure,
+  type Process,
+  type Statement,
+  type Step,
+  blocksOf,
+  type Call,
+  mapBlocks,
+} from './tree.ts';
 
 /** The actions of an algorithm, and the form of the algorithm from which its checksum is computed. */
 export interface Exploded {
@@ -26,19 +36,15 @@ interface ExplodedStatements {
   readonly left: readonly Statement[];
 }
 
-interface ExplodedBlock {
-  readonly block: Block;
-  readonly more: readonly Step[];
-  readonly needsJump: boolean;
-}
+type Branching = Extract<Statement, { kind: 'if' | 'either' }>;
 
 /** Splits an algorithm into its actions. @param hasCounter whether there is a program counter */
 export function explode(algorithm: Algorithm<Step>, hasCounter: boolean): Exploded {
   const { procedures, processes, body } = algorithm;
-  const exploder = new Exploder(procedures, hasCounter);
-  const newProcedures = procedures.map((procedure) => exploder.part(procedure, 'Error', procedure.name));
-  const newProcesses = processes?.map((process) => exploder.part(process, 'Done', undefined));
-  const newBody = exploder.steps(body, 'Done');
+  const exploder = (procedure?: string): Exploder => new Exploder(procedures, hasCounter, procedure);
+  const newProcedures = procedures.map((procedure) => exploder(procedure.name).steps(procedure.body, 'Error'));
+  const newProcesses = processes?.map((process) => exploder().steps(process.body, 'Done'));
+  const newBody = exploder().steps(body, 'Done');
   const side = (which: 'actions' | 'left'): Algorithm<Step> => ({
     ...algorithm,
     procedures: procedures.map((procedure, i): Procedure<Step> => ({ ...procedure, body: newProcedures[i]?.[which] ?? [] })),
@@ -51,42 +57,32 @@ export function explode(algorithm: Algorithm<Step>, hasCounter: boolean): Explod
 class Exploder {
   private readonly procedures: readonly Procedure<Step>[];
   private readonly hasCounter: boolean;
-  private current: string | undefined;
+  /** The procedure whose body is being split, if any. */
+  private readonly current: string | undefined;
   /** Code after an infinite loop never becomes an action. */
   private isReached: boolean = true;
 
-  constructor(procedures: readonly Procedure<Step>[], hasCounter: boolean) {
+  constructor(procedures: readonly Procedure<Step>[], hasCounter: boolean, current: string | undefined) {
+    this.current = current;
     this.procedures = procedures;
     this.hasCounter = hasCounter;
-  }
-
-  part({ body }: Procedure<Step> | Process<Step>, next: string, procedure: string | undefined): ExplodedSteps {
-    this.current = procedure;
-    const found = this.steps(body, next);
-    this.current = undefined;
-    return found;
   }
 
   /** @param next the label after the last step */
   steps(steps: readonly Step[], next: string): ExplodedSteps {
     const found = steps.map((step, i) => this.step(step, steps[i + 1]?.label ?? next));
-    return { actions: found.flatMap(({ actions }) => actions), left: found.map(({ left }) => left) };
+    return { actions: found.flatMap(({ actions }) => actions), left: found.flatMap(({ left }) => left) };
   }
 
-  private step(step: Step, next: string): { readonly actions: readonly Step[]; readonly left: Step } {
+  private step(step: Step, next: string): ExplodedSteps {
     const [first, ...rest] = step.statements;
     if (first?.kind === 'while') return this.loop(step, first, rest, next);
     const { statements, more, left } = this.sequence(step.statements, next);
     const action: Step = { ...step, statements: [atLabel(step.label), ...statements] };
-    return { actions: this.hasCounter ? [action, ...more] : more, left: { ...step, statements: this.leftOf(left) } };
+    return { actions: this.hasCounter ? [action, ...more] : more, left: [{ ...step, statements: this.leftOf(left) }] };
   }
 
-  private loop(
-    step: Step,
-    loop: Extract<Statement, { kind: 'while' }>,
-    rest: readonly Statement[],
-    next: string,
-  ): ReturnType<Exploder['step']> {
+  private loop(step: Step, loop: Extract<Statement, { kind: 'while' }>, rest: readonly Statement[], next: string): ExplodedSteps {
     const body = this.sequence(loop.body.first, loop.body.steps[0]?.label ?? step.label);
     const isEndless = isTrue(loop.test);
     const wasReached = this.isReached;
@@ -110,7 +106,7 @@ class Exploder {
     const left: Statement = { ...loop, body: block(this.leftOf(body.left), below.left) };
     return {
       actions: [action, ...below.actions, ...body.more, ...(isEndless ? [] : after.more)],
-      left: { ...step, statements: [left, ...leftAfter] },
+      left: [{ ...step, statements: [left, ...leftAfter] }],
     };
   }
 
@@ -161,30 +157,18 @@ class Exploder {
     }
   }
 
-  private branches(
-    branching: Extract<Statement, { kind: 'if' | 'either' }>,
-    before: readonly Statement[],
-    next: string,
-  ): ExplodedStatements {
-    const blocks = branching.kind === 'if' ? [branching.then, branching.else] : branching.clauses;
-    if (branching.isBroken) return this.broken(branching, blocks, before, next);
-    const found = blocks.map(({ first }): ExplodedBlock => {
-      const { statements, more, needsJump } = this.last(first, next);
-      return { block: block(statements), more, needsJump };
-    });
+  private branches(branching: Branching, before: readonly Statement[], next: string): ExplodedStatements {
+    if (branching.isBroken) return this.broken(branching, before, next);
+    const found = blocksOf(branching).map(({ first }) => this.last(first, next));
     const needsJump = found.every((one) => one.needsJump);
-    const clauses = found.map((one) => (one.needsJump && !needsJump ? block([...one.block.first, jump(next)]) : one.block));
+    const clauses = found.map((one) => block(one.needsJump && !needsJump ? [...one.statements, jump(next)] : one.statements));
     const statements = [...before, withBlocks(branching, clauses)];
     return { statements, more: found.flatMap(({ more }) => more), needsJump, left: statements };
   }
 
   /** Translates a branch that contains labels. Each clause jumps to its first label, or to `next`. */
-  private broken(
-    branching: Extract<Statement, { kind: 'if' | 'either' }>,
-    blocks: readonly Block[],
-    before: readonly Statement[],
-    next: string,
-  ): ExplodedStatements {
+  private broken(branching: Branching, before: readonly Statement[], next: string): ExplodedStatements {
+    const blocks = blocksOf(branching);
     const begun = (block: Block): ExplodedStatements => this.sequence(block.first, block.steps[0]?.label ?? next);
     // Errors are reported in the order of the Java translator, which starts both clauses of an `if` first.
     const firsts = branching.kind === 'if' ? blocks.map(begun) : [];
@@ -212,16 +196,9 @@ class Exploder {
   }
 
   /** Pushes a stack frame with the saved variables and the return label, and enters the procedure. */
-  private call({ to, args }: CallTo, next: string, at: Place): readonly Statement[] {
+  private call({ to, args }: Call, next: string, at: Place): readonly Statement[] {
     const procedure = this.procedure(to, at);
-    const frame = frameOf(
-      procedure,
-      [['string', next]],
-      [
-        ['symbol', '\\o'],
-        ['own', 'stack'],
-      ],
-    );
+    const frame = frameOf(procedure, [['string', next]], inserted('\\o stack'));
     return this.entered(procedure, args, [assignment('stack', frame, at)], at);
   }
 
@@ -242,61 +219,31 @@ class Exploder {
     return [
       assigned('pc', fromStack('pc'), at),
       ...[...declarations, ...params].map(({ name }) => assigned(name, fromStack(name), at)),
-      assigned(
-        'stack',
-        Expression.of([
-          [
-            ['name', 'Tail'],
-            ['symbol', '('],
-            ['own', 'stack'],
-            ['symbol', ')'],
-          ],
-        ]),
-        at,
-      ),
+      assigned('stack', Expression.of([inserted('Tail ( stack )')]), at),
     ];
   }
 
   /** A tail call, which returns to the caller of the current procedure. */
-  private callReturn({ to, args, from }: CallTo & { readonly from: string | undefined }, at: Place): readonly Statement[] {
+  private callReturn({ to, args, from }: Extract<Call, { kind: 'callReturn' }>, at: Place): readonly Statement[] {
     if (from === undefined) throw new Mistake('There is a "return" outside procedures', at);
     const caller = this.procedure(from, at);
     const procedure = this.procedure(to, at);
     if (from === to) return this.entered(procedure, args, [], at);
     const restored = caller.declarations.map(({ name }) => assignment(name, fromStack(name), at));
-    const below: readonly NewWord[] = [
-      ['symbol', '\\o'],
-      ['name', 'Tail'],
-      ['symbol', '('],
-      ['own', 'stack'],
-      ['symbol', ')'],
-    ];
-    const frame = frameOf(procedure, FROM_STACK('pc'), below);
+    const frame = frameOf(procedure, topField('pc'), inserted('\\o Tail ( stack )'));
     return this.entered(procedure, args, [...restored, assignment('stack', frame, at)], at);
   }
 }
 
-interface CallTo {
-  readonly to: string;
-  readonly args: readonly Expression[];
-}
-
-function withBlocks<S extends Extract<Statement, { kind: 'if' | 'either' }>>(branching: S, blocks: readonly Block[]): S {
+function withBlocks<S extends Branching>(branching: S, blocks: readonly Block[]): S {
   const [then = block([]), otherwise = block([])] = blocks;
   return branching.kind === 'if' ? { ...branching, then, else: otherwise } : { ...branching, clauses: blocks };
 }
 
-const FROM_STACK = (field: string): readonly NewWord[] => [
-  ['name', 'Head'],
-  ['symbol', '('],
-  ['own', 'stack'],
-  ['symbol', ')'],
-  ['symbol', '.'],
-  ['name', field],
-];
+const topField = (field: string): readonly NewWord[] => [...inserted('Head ( stack ) .'), ['name', field]];
 
 function fromStack(field: string): Expression {
-  return Expression.of([FROM_STACK(field)]);
+  return Expression.of([topField(field)]);
 }
 
 /** `<<[ procedure |-> "P", pc |-> ..., and the variables ]>> \o stack`, a line for each field. */
@@ -307,21 +254,11 @@ function frameOf({ name, declarations, params }: Procedure<Step>, pc: readonly N
     ...[...declarations, ...params].map((variable): [string, readonly NewWord[]] => [variable.name, [['name', variable.name]]]),
   ];
   const lines = fields.map(([field, value], i): readonly NewWord[] => [
-    ...(i === 0
-      ? ([
-          ['symbol', '<<'],
-          ['symbol', '['],
-        ] as const)
-      : []),
+    ...(i === 0 ? inserted('<< [') : []),
     ['name', field],
     ['symbol', '|->'],
     ...value,
-    ...(i < fields.length - 1
-      ? ([['symbol', ',']] as const)
-      : ([
-          ['symbol', ']'],
-          ['symbol', '>>'],
-        ] as const)),
+    ...inserted(i < fields.length - 1 ? ',' : '] >>'),
   ]);
   return Expression.of([...lines, below].map((line, i) => placed(line, i === 0 || i === fields.length ? 1 : 6)));
 }
@@ -362,14 +299,7 @@ function jump(label: string): Statement {
 }
 
 function atLabel(label: string): Statement {
-  const value = Expression.line(
-    [
-      ['own', 'pc'],
-      ['symbol', '='],
-      ['string', label],
-    ],
-    1,
-  );
+  const value = Expression.line([...inserted('pc ='), ['string', label]], 1);
   return { kind: 'when', at: NOWHERE, label: '', value };
 }
 
@@ -381,20 +311,7 @@ function isTrue(test: Expression): boolean {
 /** Sorts the parts of each assignment by the translated names of their variables. */
 function sorted(statements: readonly Statement[]): readonly Statement[] {
   const within = ({ first, steps }: Block): Block => block(sorted(first), steps);
-  return statements.map((statement) => {
-    switch (statement.kind) {
-      case 'assign':
-        return { ...statement, parts: sortedParts(statement.parts) };
-      case 'if':
-        return { ...statement, then: within(statement.then), else: within(statement.else) };
-      case 'either':
-        return { ...statement, clauses: statement.clauses.map(within) };
-      case 'with':
-        return { ...statement, body: sorted(statement.body) };
-      default:
-        return statement;
-    }
-  });
+  return statements.map((one) => (one.kind === 'assign' ? { ...one, parts: sortedParts(one.parts) } : mapBlocks(one, within)));
 }
 
 export function sortedParts(parts: readonly Assignment[]): readonly Assignment[] {

@@ -1,7 +1,7 @@
 /** Faults in the translation of calls, and fairness that it loses. */
 import type { Finding } from './mistake.ts';
 import type { Analysed } from './translate.ts';
-import { type Algorithm, allStatements, type Call, type Statement, type Step } from './tree.ts';
+import { type Algorithm, allStatements, type Call, type Statement, type Step, bodiesOf } from './tree.ts';
 
 type CallStatement = Statement & Call;
 
@@ -63,21 +63,14 @@ export function lostParameters(algorithm: Algorithm<Step>): readonly Finding[] {
 
 /** The label of a `goto` after a call is neither checked nor renamed. */
 export function lostJumps({ read, actions }: Analysed): readonly Finding[] {
-  const bodies = ({ procedures, processes = [], body }: Algorithm<Step>): readonly (readonly Step[])[] => [
-    ...[...procedures, ...processes].map((part) => part.body),
-    body,
-  ];
-  return bodies(read.algorithm).flatMap((body, i) => {
-    const labels = new Set(['Done', ...(bodies(actions)[i] ?? []).map(({ label }) => label)]);
-    return callsIn(body).flatMap((call) =>
-      call.kind === 'callGoto' && !labels.has(call.after)
-        ? [
-            {
-              at: call.at,
-              message: `the goto after this call leads nowhere, because the label ${call.after} is missing here or was renamed`,
-            },
-          ]
-        : [],
-    );
+  return bodiesOf(read.algorithm).flatMap((body, i) => {
+    const labels = new Set(['Done', ...(bodiesOf(actions)[i] ?? []).map(({ label }) => label)]);
+    return callsIn(body)
+      .filter((call) => call.kind === 'callGoto')
+      .filter(({ after }) => !labels.has(after))
+      .map(({ at, after }) => ({
+        at,
+        message: `the goto after this call leads nowhere, because the label ${after} is missing here or was renamed`,
+      }));
   });
 }

@@ -3,7 +3,17 @@
  * the other's translations as up to date.
  */
 import type { Expression } from './expression.ts';
-import type { Algorithm, Assignment, Block, Declaration, Fairness, Procedure, Process, Statement, Step } from './tree.ts';
+import {
+  type Algorithm,
+  type Assignment,
+  type Block,
+  type Declaration,
+  type Procedure,
+  type Process,
+  type Statement,
+  type Step,
+  type Call,
+} from './tree.ts';
 
 const TABLE: readonly number[] = Array.from({ length: 256 }, (_, n) => {
   let value = n;
@@ -20,182 +30,143 @@ export function checksum(text: string): string {
 
 /** Serializes the tree of an algorithm for its checksum. @param isEarly whether an option requests a version before 1.5, which has no fairness */
 export function treeText(algorithm: Algorithm<Step>, isEarly: boolean): string {
-  return new TreeText(isEarly).algorithm(algorithm);
+  const { name, declarations, definitions, procedures, processes, body } = algorithm;
+  const gap = processes === undefined ? ' ' : '';
+  const text = record(
+    `type${gap}    |-> "${processes === undefined ? 'uniprocess' : 'multiprocess'}", `,
+    ` name  |-> "${name}", `,
+    `${list(` decls${gap} |-> `, declarations, declarationText)},`,
+    ` defs${gap}  |-> ${expressionText(definitions)},`,
+    `${list(` prcds${gap} |-> `, procedures, (one) => procedureText(one, isEarly))},`,
+    processes === undefined ? list(' body  |-> ', body, stepText) : list(' procs |-> ', processes, (one) => processText(one, isEarly)),
+  );
+  return text.replaceAll(BREAK, '\n');
 }
 
-/** Tracks the indentation, because fields are aligned. */
-class TreeText {
-  private readonly isEarly: boolean;
-  private indent: number = 0;
+/** A line break that `aligned` indents. Line breaks within an expression are not indented. */
+const BREAK = '\r';
 
-  constructor(isEarly: boolean) {
-    this.isEarly = isEarly;
+/** Appends a text to a heading, and aligns the text's later lines under its first. */
+function aligned(heading: string, text: string): string {
+  return heading + text.replaceAll(BREAK, BREAK + ' '.repeat(heading.length));
+}
+
+function list<T>(heading: string, items: readonly T[], itemText: (item: T) => string): string {
+  return `${aligned(`${heading}<<`, items.map(itemText).join(`, ${BREAK}`))}>>`;
+}
+
+function record(...lines: readonly string[]): string {
+  return `[${lines.join(BREAK)}]`;
+}
+
+function declarationText({ name, isEqual, value }: Declaration): string {
+  return `[var |-> "${name}", eqOrIn |-> ${signText(isEqual)}, val |-> ${expressionText(value)}]`;
+}
+
+function procedureText(procedure: Procedure<Step>, isEarly: boolean): string {
+  return record(
+    `name   |-> "${procedure.name}", `,
+    ...(isEarly ? [] : [labelsText(procedure)]),
+    `${list(' params |-> ', procedure.params, declarationText)},`,
+    `${list(' decls  |-> ', procedure.declarations, declarationText)},`,
+    list(' body   |-> ', procedure.body, stepText),
+  );
+}
+
+function processText(process: Process<Step>, isEarly: boolean): string {
+  return record(
+    `name   |-> "${process.name}",${isEarly ? ' ' : ''}`,
+    ...(isEarly ? [] : [` fairness |-> "${process.fairness}", ${labelsText(process)}`]),
+    ` eqOrIn |-> ${signText(process.isEqual)},`,
+    ` id     |-> ${expressionText(process.id)},`,
+    `${list(' decls  |-> ', process.declarations, declarationText)},`,
+    list(' body   |-> ', process.body, stepText),
+  );
+}
+
+function stepText({ label, statements }: Step): string {
+  return record(`label |-> "${label}",`, list(' stmts |-> ', statements, statementText));
+}
+
+function assignmentText({ variable, index, value }: Assignment): string {
+  return record(`lhs |-> [var |-> "${variable}", sub |-> ${expressionText(index)}],`, ` rhs |-> ${expressionText(value)}`);
+}
+
+function statementText(statement: Statement): string {
+  switch (statement.kind) {
+    case 'assign':
+      return record('type |-> "assignment",', list(' ass  |-> ', statement.parts, assignmentText));
+    case 'if':
+      return ifText(statement);
+    case 'either':
+      return eitherText(statement);
+    case 'while':
+      return record(
+        'type    |-> "while", ',
+        ` test    |-> ${expressionText(statement.test)},`,
+        `${list(' labDo   |-> ', statement.body.steps, stepText)},`,
+        list(' unlabDo |-> ', statement.body.first, statementText),
+      );
+    case 'with':
+      return record(
+        'type   |-> "with", ',
+        ` var    |-> "${statement.name}",`,
+        ` eqOrIn |-> ${signText(statement.isEqual)},`,
+        ` exp    |-> ${expressionText(statement.value)},`,
+        list(' do     |-> ', statement.body, statementText),
+      );
+    case 'when':
+    case 'print':
+    case 'assert':
+      return record(`type |-> "${statement.kind}", `, ` exp |-> ${expressionText(statement.value)}`);
+    case 'skip':
+      return '[type |-> "skip"]';
+    case 'return':
+      return `[type |-> "return", from |-> "${statement.from ?? null}"]`;
+    case 'goto':
+      return `[type |-> "goto",  to |-> "${statement.to}"]`;
+    case 'macro':
+      return '';
+    default:
+      return callText(statement);
   }
+}
 
-  algorithm({ name, declarations, definitions, procedures, processes, body }: Algorithm<Step>): string {
-    const isOne = processes === undefined;
-    const [type, decls, defs, prcds, last] = isOne
-      ? ['[type     |-> "uniprocess", ', ' decls  |-> ', ' defs   |-> ', ' prcds  |-> ', ' body  |-> ']
-      : ['[type    |-> "multiprocess", ', ' decls |-> ', ' defs  |-> ', ' prcds |-> ', ' procs |-> '];
-    return [
-      type,
-      ` name  |-> "${name}", `,
-      `${this.field(decls, () => this.list(declarations, this.declaration))},`,
-      `${defs}${expressionText(definitions)},`,
-      `${this.field(prcds, () => this.list(procedures, this.procedure))},`,
-      `${this.field(last, () => (isOne ? this.steps(body) : this.list(processes, this.process)))}]`,
-    ].join(this.newLine());
-  }
-
-  private newLine(): string {
-    return `\n${' '.repeat(this.indent)}`;
-  }
-
-  private field(begin: string, text: () => string): string {
-    this.indent += begin.length;
-    const result = begin + text();
-    this.indent -= begin.length;
-    return result;
-  }
-
-  private list<T>(all: readonly T[], text: (one: T) => string): string {
-    return `${this.field('<<', () => all.map((one) => text.call(this, one)).join(`, ${this.newLine()}`))}>>`;
-  }
-
-  private readonly steps = (all: readonly Step[]): string => this.list(all, this.step);
-  private readonly statements = (all: readonly Statement[]): string => this.list(all, this.statement);
-
-  private declaration({ name, isEqual, value }: Declaration): string {
-    return `[var |-> "${name}", eqOrIn |-> ${signText(isEqual)}, val |-> ${expressionText(value)}]`;
-  }
-
-  private procedure(procedure: Procedure<Step>): string {
-    const { name, params, declarations, body } = procedure;
-    return [
-      `[name   |-> "${name}", `,
-      ...(this.isEarly ? [] : [labelsText(procedure)]),
-      `${this.field(' params |-> ', () => this.list(params, this.declaration))},`,
-      `${this.field(' decls  |-> ', () => this.list(declarations, this.declaration))},`,
-      `${this.field(' body   |-> ', () => this.steps(body))}]`,
-    ].join(this.newLine());
-  }
-
-  private process(process: Process<Step>): string {
-    const { name, fairness, isEqual, id, declarations, body } = process;
-    return [
-      `[name   |-> "${name}",${this.isEarly ? ' ' : ''}`,
-      ...(this.isEarly ? [] : [` fairness |-> "${fairness satisfies Fairness}", ${labelsText(process)}`]),
-      ` eqOrIn |-> ${signText(isEqual)},`,
-      ` id     |-> ${expressionText(id)},`,
-      `${this.field(' decls  |-> ', () => this.list(declarations, this.declaration))},`,
-      `${this.field(' body   |-> ', () => this.steps(body))}]`,
-    ].join(this.newLine());
-  }
-
-  private step({ label, statements }: Step): string {
-    return `[label |-> "${label}",${this.newLine()}${this.field(' stmts |-> ', () => this.statements(statements))}]`;
-  }
-
-  private assignment({ variable, index, value }: Assignment): string {
-    return `[lhs |-> [var |-> "${variable}", sub |-> ${expressionText(index)}],${this.newLine()} rhs |-> ${expressionText(value)}]`;
-  }
-
-  private clause({ first, steps }: Block): string {
-    const begin = '[unlabOr |-> ';
-    return (
-      `${this.field(begin, () => this.statements(first))},${this.newLine()}` +
-      `${this.field(' labOr   |-> ', () => this.steps(steps))}]${this.newLine()}`
+function ifText({ test, then, else: otherwise, isBroken }: Extract<Statement, { kind: 'if' }>): string {
+  if (!isBroken)
+    return record(
+      'type    |-> "if", ',
+      ` test    |-> ${expressionText(test)},`,
+      `${list(' then |-> ', then.first, statementText)},`,
+      list(' else |-> ', otherwise.first, statementText),
     );
-  }
+  const text = record(
+    'type      |-> "labelIf",',
+    ` test      |-> ${expressionText(test)},`,
+    `${list(' unlabThen |-> ', then.first, statementText)},`,
+    `${list(' labThen   |-> ', then.steps, stepText)},`,
+    `${list(' unlabElse |-> ', otherwise.first, statementText)},`,
+    list(' labElse   |-> ', otherwise.steps, stepText),
+  );
+  return text + BREAK;
+}
 
-  private statement(statement: Statement): string {
-    switch (statement.kind) {
-      case 'assign':
-        return `[type |-> "assignment",${this.newLine()}${this.field(' ass  |-> ', () => this.list(statement.parts, this.assignment))}]`;
-      case 'if':
-        return this.if(statement);
-      case 'either':
-        return this.either(statement);
-      case 'while':
-        return [
-          '[type    |-> "while", ',
-          ` test    |-> ${expressionText(statement.test)},`,
-          `${this.field(' labDo   |-> ', () => this.steps(statement.body.steps))},`,
-          `${this.field(' unlabDo |-> ', () => this.statements(statement.body.first))}]`,
-        ].join(this.newLine());
-      case 'with':
-        return [
-          '[type   |-> "with", ',
-          ` var    |-> "${statement.name}",`,
-          ` eqOrIn |-> ${signText(statement.isEqual)},`,
-          ` exp    |-> ${expressionText(statement.value)},`,
-          `${this.field(' do     |-> ', () => this.statements(statement.body))}]`,
-        ].join(this.newLine());
-      case 'when':
-      case 'print':
-      case 'assert':
-        return `[type |-> "${statement.kind}", ${this.newLine()} exp |-> ${expressionText(statement.value)}]`;
-      case 'skip':
-        return '[type |-> "skip"]';
-      case 'return':
-        return `[type |-> "return", from |-> "${statement.from ?? null}"]`;
-      case 'goto':
-        return `[type |-> "goto",  to |-> "${statement.to}"]`;
-      case 'macro':
-        return '';
-      default:
-        return this.call(statement);
-    }
-  }
+function eitherText({ clauses, isBroken }: Extract<Statement, { kind: 'either' }>): string {
+  const clauseText = ({ first, steps }: Block): string =>
+    `${list('[unlabOr |-> ', first, statementText)},${BREAK}${list(' labOr   |-> ', steps, stepText)}]${BREAK}`;
+  if (isBroken) return record('type    |-> "labelEither",', list(' clauses |-> ', clauses, clauseText)) + BREAK;
+  const texts = clauses.map(({ first }) => list('', first, statementText));
+  return record('type |-> "either", ', `${aligned(' ors  |-> << ', texts.join(`, ${BREAK}`))} >>`);
+}
 
-  private if({ test, then, else: otherwise, isBroken }: Extract<Statement, { kind: 'if' }>): string {
-    if (!isBroken)
-      return [
-        '[type    |-> "if", ',
-        ` test    |-> ${expressionText(test)},`,
-        `${this.field(' then |-> ', () => this.statements(then.first))},`,
-        `${this.field(' else |-> ', () => this.statements(otherwise.first))}]`,
-      ].join(this.newLine());
-    return [
-      '[type      |-> "labelIf",',
-      ` test      |-> ${expressionText(test)},`,
-      `${this.field(' unlabThen |-> ', () => this.statements(then.first))},`,
-      `${this.field(' labThen   |-> ', () => this.steps(then.steps))},`,
-      `${this.field(' unlabElse |-> ', () => this.statements(otherwise.first))},`,
-      `${this.field(' labElse   |-> ', () => this.steps(otherwise.steps))}]`,
-      '',
-    ].join(this.newLine());
-  }
-
-  private either({ clauses, isBroken }: Extract<Statement, { kind: 'either' }>): string {
-    if (isBroken)
-      return `[type    |-> "labelEither",${this.newLine()}${this.field(' clauses |-> ', () => this.list(clauses, this.clause))}]${this.newLine()}`;
-    const all = (): string =>
-      `${this.field('<< ', () => clauses.map(({ first }) => this.statements(first)).join(`, ${this.newLine()}`))} >>`;
-    return `[type |-> "either", ${this.newLine()}${this.field(' ors  |-> ', all)}]`;
-  }
-
-  private call(statement: Extract<Statement, { kind: 'call' | 'callReturn' | 'callGoto' }>): string {
-    const { kind, to, args } = statement;
-    const first =
-      kind === 'call'
-        ? ' returnTo |-> ""'
-        : kind === 'callReturn'
-          ? ` from     |-> "${statement.from}"`
-          : ` after    |-> "${statement.after}"`;
-    const isPlain = kind === 'call';
-    return [
-      `[type     |-> "${kind}",`,
-      `${first},`,
-      ` to       |-> "${to}",`,
-      `${this.field(isPlain ? ' args     |-> ' : 'args     |-> ', () => this.list(args, expressionText))}]${isPlain ? '' : this.newLineWithin()}`,
-    ].join(this.newLine());
-  }
-
-  /** The line after a call's arguments keeps their indentation. */
-  private newLineWithin(): string {
-    return `\n${' '.repeat(this.indent + 'args     |-> '.length)}`;
-  }
+function callText(call: Call): string {
+  const type = `type     |-> "${call.kind}",`;
+  const to = ` to       |-> "${call.to}",`;
+  if (call.kind === 'call') return record(type, ' returnTo |-> "",', to, list(' args     |-> ', call.args, expressionText));
+  const next = call.kind === 'callReturn' ? ` from     |-> "${call.from}",` : ` after    |-> "${call.after}",`;
+  // The line after the arguments keeps their indentation.
+  const heading = 'args     |-> ';
+  return record(type, next, to, list(heading, call.args, expressionText)) + BREAK + ' '.repeat(heading.length);
 }
 
 function signText(isEqual: boolean): string {

@@ -30,6 +30,14 @@ interface Position {
 
 export type NewWord = readonly [kind: Kind, text: string, column?: number, at?: Place];
 
+/** The words of a text that the translator inserts, which are separated by spaces. `pc` and `stack` are its own variables. */
+export function inserted(text: string): readonly NewWord[] {
+  return text.split(' ').map((word) => {
+    if (word === 'pc' || word === 'stack') return ['own', word];
+    return [/^\w/.test(word) ? 'name' : 'symbol', word];
+  });
+}
+
 /** A word of the algorithm with its location. */
 export interface Mention {
   readonly text: string;
@@ -123,7 +131,7 @@ export class Expression {
       let text = anchor === undefined ? '' : ' '.repeat(Math.max(0, anchor.word.column - anchor.column));
       let end = 0;
       for (const word of line) {
-        text += ' '.repeat(Math.max(0, word.column - end)) + textOf(word);
+        text += ' '.repeat(Math.max(0, word.column - end)) + wordText(word);
         end = word.column + widthOf(word);
       }
       return text;
@@ -134,7 +142,7 @@ export class Expression {
   origins(line: number, text: string): readonly Origin[] {
     const found: Origin[] = [];
     for (const word of this.lines[line] ?? []) {
-      const end = text.indexOf(textOf(word), found.length) + widthOf(word);
+      const end = text.indexOf(wordText(word), found.length) + widthOf(word);
       while (found.length < end) found.push(word.origin);
     }
     return found;
@@ -339,6 +347,6 @@ function widthOf({ kind, text }: Pick<Word, 'kind' | 'text'>): number {
   return kind === 'string' ? text.length + 2 : text.length;
 }
 
-function textOf({ kind, text }: Word): string {
+function wordText({ kind, text }: Word): string {
   return kind === 'string' ? `"${text}"` : text;
 }

@@ -2,7 +2,7 @@
 import { sortedParts } from './actions.ts';
 import { Expression } from './expression.ts';
 import { Mistake, placeText, type Span, spanAt } from './mistake.ts';
-import { Changes, needsParentheses, type Output, unchangedOne, wrapped } from './output.ts';
+import { needsParentheses, type Output, unchangedOne, wrapped } from './output.ts';
 import type { Assignment, Statement, Step } from './tree.ts';
 
 /** The context that all formulas of an algorithm share. */
@@ -22,6 +22,9 @@ export interface Actor {
   /** The action has a parameter, `self`. */
   readonly isSet: boolean;
 }
+
+/** The variables that an action has assigned so far. */
+type Changes = Set<string>;
 
 type Of<K extends Statement['kind']> = Extract<Statement, { kind: K }>;
 
@@ -47,16 +50,13 @@ export class FormulaWriter {
     const begin = `${name}${this.isSet ? '(self)' : ''} == `;
     const indent = spaces(begin.length);
     const firstLine = output.lines.length;
-    const changes = new Changes(scope.variables);
+    const changes: Changes = new Set();
     this.list(statements, changes, `${begin}${and}`, `${indent}${and}`);
     output.statement = undefined;
     output.span = undefined;
-    const unchanged = changes.unchanged();
-    const before = `${indent}${and}UNCHANGED << `;
-    const [only = ''] = unchanged;
-    if (unchanged.length > 1) output.names(before, wrapped(unchanged, scope.width - before.length), ' >>');
-    else if (unchanged.length === 1) output.line(`${indent}${and}${unchangedOne(only)}`);
-    else if (statements.length === 1) this.withoutList(firstLine, begin.length);
+    const unchanged = scope.variables.filter((variable) => !changes.has(variable));
+    this.unchanged(`${indent}${and}`, unchanged);
+    if (unchanged.length === 0 && statements.length === 1) this.withoutList(firstLine, begin.length);
     output.line();
   }
 
@@ -120,7 +120,6 @@ export class FormulaWriter {
 
   private assign(statement: Of<'assign'>, changes: Changes, before: string): void {
     const { output } = this;
-    const after = changes.copy();
     const groups = grouped(statement.parts);
     output.add(before);
     groups.forEach((group, i) => {
@@ -129,7 +128,7 @@ export class FormulaWriter {
       const { variable } = first;
       if (!this.scope.variables.includes(variable)) throw new Mistake(`There is no variable ${variable} to assign to`, first.at);
       const isTwice = group.length > 1 && group.some(({ index }) => index.isEmpty);
-      if (after.add(variable) > 1 || isTwice) throw new Mistake(`A step assigns to ${variable} twice`, statement.at);
+      if (changes.has(variable) || isTwice) throw new Mistake(`A step assigns to ${variable} twice`, statement.at);
       if (i > 0) {
         output.end();
         output.add(spaces(before.length));
@@ -140,7 +139,7 @@ export class FormulaWriter {
       else this.several(variable, group, changes);
     });
     output.end();
-    changes.merge(after);
+    for (const { variable } of statement.parts) changes.add(variable);
   }
 
   private one({ variable, index, value }: Assignment, changes: Changes): void {
@@ -189,8 +188,8 @@ export class FormulaWriter {
 
   private if({ test, then, else: otherwise }: Of<'if'>, changes: Changes, before: string): void {
     const { output } = this;
-    const inThen = changes.copy();
-    const inElse = changes.copy();
+    const inThen = new Set(changes);
+    const inElse = new Set(changes);
     output.add(`${before}IF `);
     const indent = spaces(output.column);
     output.expression(this.value(test, changes));
@@ -201,13 +200,17 @@ export class FormulaWriter {
     const end = output.lines.length;
     if (otherwise.first.length === 0) output.line(`${indent}ELSE ${and}TRUE`);
     else this.list(otherwise.first, inElse, `${indent}ELSE ${and}`, next);
-    this.unchanged(next, inElse.unchanged(inThen));
+    this.unchanged(next, this.onlyIn(inThen, inElse));
     // The UNCHANGED of the first branch is known only after the second branch.
     const rest = output.lines.splice(end);
-    this.unchanged(then.first.length === 0 ? begin : next, inThen.unchanged(inElse));
+    this.unchanged(then.first.length === 0 ? begin : next, this.onlyIn(inElse, inThen));
     output.lines.push(...rest);
-    changes.merge(inThen);
-    changes.merge(inElse);
+    for (const variable of [...inThen, ...inElse]) changes.add(variable);
+  }
+
+  /** The variables that one branch assigns and another does not, in the order of their declarations. */
+  private onlyIn(branch: Changes, other: Changes): readonly string[] {
+    return this.scope.variables.filter((variable) => branch.has(variable) && !other.has(variable));
   }
 
   private unchanged(before: string, names: readonly string[]): void {
@@ -221,22 +224,20 @@ export class FormulaWriter {
     const { output } = this;
     const indent = spaces(before.length);
     const next = `${indent}   ${and}`;
-    const all = changes.copy();
     const written = clauses.map(({ first }, i) => {
-      const own = changes.copy();
+      const own = new Set(changes);
       const start = output.lines.length;
       this.list(first, own, `${i === 0 ? before : indent}\\/ ${and}`, next);
-      all.merge(own);
       return { own, lines: output.lines.splice(start) };
     });
+    for (const { own } of written) for (const variable of own) changes.add(variable);
     for (const { own, lines } of written) {
-      const unchanged = own.unchanged(all);
+      const unchanged = this.onlyIn(changes, own);
       const [only = ''] = unchanged;
       output.lines.push(...lines);
       if (unchanged.length > 1) output.line(`${next}UNCHANGED <<${unchanged.join(', ')}>>`);
       else if (unchanged.length === 1) output.line(next + unchangedOne(only));
     }
-    changes.merge(all);
   }
 
   private with({ name, isEqual, value, body }: Of<'with'>, changes: Changes, before: string): void {
@@ -275,13 +276,8 @@ function spanOf(statement: Statement): Span | undefined {
 
 /** Groups assignments by variable, because all parts of one variable become one formula. */
 function grouped(parts: readonly Assignment[]): readonly (readonly Assignment[])[] {
-  const groups = new Map<string, Assignment[]>();
-  for (const part of sortedParts(parts)) {
-    const group = groups.get(part.variable);
-    if (group === undefined) groups.set(part.variable, [part]);
-    else group.push(part);
-  }
-  return [...groups.values()];
+  const variables = new Set(sortedParts(parts).map(({ variable }) => variable));
+  return [...variables].map((variable) => parts.filter((part) => part.variable === variable));
 }
 
 /** Rewrites an expression for use in an action. Assigned variables get a prime, and process variables get the index of their process. */

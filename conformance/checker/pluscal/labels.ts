@@ -1,7 +1,6 @@
 /** Adds the labels that an algorithm needs, and splits it into steps at its labels. */
-import type { Expression } from './expression.ts';
 import { Mistake, type Place } from './mistake.ts';
-import { type Block, block, blocksOf, type Procedure, type Statement, type Step } from './tree.ts';
+import { type Block, block, blocksOf, type Procedure, type Statement, type Step, allStatements, mapBlocks } from './tree.ts';
 
 /** A label that the algorithm needs but does not have. */
 export interface AddedLabel {
@@ -49,9 +48,9 @@ export class Labeller {
   /** Labels a body and groups it into steps. @param procedure the procedure that the body belongs to, if any */
   steps(statements: readonly Statement[], procedure: string | undefined): readonly Step[] {
     this.label(statements, { isInWith: false, procedure }, { assigned: NONE, isOver: true });
-    const found = this.grouped(statements);
-    checkReturns(found, procedure);
-    return found;
+    const returning = allStatements(statements).find(({ kind }) => kind === 'return' || kind === 'callReturn');
+    if (procedure === undefined && returning !== undefined) throw new Mistake('There is a "return" outside procedures', returning.at);
+    return this.grouped(statements);
   }
 
   private need(statement: Statement): void {
@@ -129,21 +128,8 @@ export class Labeller {
   }
 
   private within(statement: Statement): Statement {
-    switch (statement.kind) {
-      case 'if': {
-        const then = this.split(statement.then);
-        const otherwise = this.split(statement.else);
-        return { ...statement, then, else: otherwise, isBroken: isBroken(then) || isBroken(otherwise) };
-      }
-      case 'either': {
-        const clauses = statement.clauses.map((clause) => this.split(clause));
-        return { ...statement, clauses, isBroken: clauses.some(isBroken) };
-      }
-      case 'while':
-        return { ...statement, body: this.split(statement.body) };
-      default:
-        return statement;
-    }
+    const split = mapBlocks(statement, (inner) => this.split(inner));
+    return 'isBroken' in split ? { ...split, isBroken: blocksOf(split).some(isBroken) } : split;
   }
 
   private split({ first }: Block): Block {
@@ -166,21 +152,6 @@ function isBroken({ first, steps }: Block): boolean {
   return steps.length > 0 || ((last?.kind === 'if' || last?.kind === 'either') && last.isBroken);
 }
 
-function checkReturns(steps: readonly Step[], procedure: string | undefined): void {
-  if (procedure !== undefined) return;
-  const check = (statements: readonly Statement[]): void => {
-    for (const statement of statements) {
-      if (statement.kind === 'return' || statement.kind === 'callReturn')
-        throw new Mistake('There is a "return" outside procedures', statement.at);
-      for (const { first, steps: below } of blocksOf(statement)) {
-        check(first);
-        checkReturns(below, procedure);
-      }
-    }
-  };
-  for (const { statements } of steps) check(statements);
-}
-
 function union(sets: readonly Variables[]): Variables {
   return new Set(sets.flatMap((set) => [...set]));
 }
@@ -199,12 +170,8 @@ export interface Course {
 export function courseOf([step, second]: readonly Step[]): Course {
   const [loop, after] = step?.statements ?? [];
   if (loop === undefined) return { needsCounter: false, canEnd: false };
-  if (second !== undefined || after !== undefined || loop.kind !== 'while' || !isTrue(loop.test))
+  if (second !== undefined || after !== undefined || loop.kind !== 'while' || loop.test.single !== 'TRUE')
     return { needsCounter: true, canEnd: true };
   const isSplit = loop.body.steps.length > 0 || loop.body.first.some((s) => (s.kind === 'if' || s.kind === 'either') && s.isBroken);
   return { needsCounter: isSplit, canEnd: false };
-}
-
-function isTrue(test: Expression): boolean {
-  return test.single === 'TRUE';
 }

@@ -1,28 +1,13 @@
 /** Macros: each call becomes the statements of the macro, with the arguments for the parameters. */
 import type { Expression } from './expression.ts';
 import { Mistake, type Place } from './mistake.ts';
-import { type Assignment, type Block, block, type Macro, type Statement } from './tree.ts';
+import { type Assignment, type Block, block, type Macro, type Statement, mapBlocks, mapExpressions } from './tree.ts';
 
 type Arguments = ReadonlyMap<string, Expression>;
 
 export function expandMacros(statements: readonly Statement[], macros: readonly Macro[]): readonly Statement[] {
   const within = ({ first }: Block): Block => block(expandMacros(first, macros));
-  return statements.flatMap((statement): readonly Statement[] => {
-    switch (statement.kind) {
-      case 'if':
-        return [{ ...statement, then: within(statement.then), else: within(statement.else) }];
-      case 'either':
-        return [{ ...statement, clauses: statement.clauses.map(within) }];
-      case 'with':
-        return [{ ...statement, body: expandMacros(statement.body, macros) }];
-      case 'while':
-        return [{ ...statement, body: within(statement.body) }];
-      case 'macro':
-        return expanded(statement, macros);
-      default:
-        return [statement];
-    }
-  });
+  return statements.flatMap((statement) => (statement.kind === 'macro' ? expanded(statement, macros) : mapBlocks(statement, within)));
 }
 
 function expanded(call: Extract<Statement, { kind: 'macro' }>, macros: readonly Macro[]): readonly Statement[] {
@@ -38,34 +23,10 @@ function expanded(call: Extract<Statement, { kind: 'macro' }>, macros: readonly 
 /** Instantiates a macro's statement for one call. */
 function filled(statement: Statement, args: Arguments, call: Place): Statement {
   const at: Place = { line: statement.at.line, col: statement.at.col, call };
-  const value = (expression: Expression): Expression => expression.normalized().with(args, true);
-  const all = (statements: readonly Statement[]): readonly Statement[] => statements.map((inner) => filled(inner, args, call));
-  const within = ({ first }: Block): Block => block(all(first));
-  switch (statement.kind) {
-    case 'assign':
-      return { ...statement, at, parts: statement.parts.map((part) => assigned(part, args, { ...part.at, call })) };
-    case 'if':
-      return { ...statement, at, test: value(statement.test), then: within(statement.then), else: within(statement.else) };
-    case 'either':
-      return { ...statement, at, clauses: statement.clauses.map(within) };
-    case 'with':
-      return { ...statement, at, value: value(statement.value), body: all(statement.body) };
-    case 'while':
-      return { ...statement, at, test: value(statement.test), body: within(statement.body) };
-    case 'when':
-    case 'print':
-    case 'assert':
-      return { ...statement, at, value: value(statement.value) };
-    case 'call':
-    case 'callReturn':
-    case 'callGoto':
-      return { ...statement, at, args: statement.args.map(value) };
-    case 'skip':
-    case 'return':
-    case 'goto':
-    case 'macro':
-      return { ...statement, at };
-  }
+  if (statement.kind === 'assign')
+    return { ...statement, at, parts: statement.parts.map((part) => assigned(part, args, { ...part.at, call })) };
+  const own = mapExpressions({ ...statement, at }, (expression) => expression.normalized().with(args, true));
+  return mapBlocks(own, ({ first }) => block(first.map((inner) => filled(inner, args, call))));
 }
 
 /** The parameter may be the variable that is assigned to; the argument may then have an index. */

@@ -8,6 +8,9 @@ export interface Place {
   readonly call?: Place;
 }
 
+/** The place of text that the translator inserts. */
+export const NOWHERE: Place = { line: 0, col: 0 };
+
 /** A region of the file. `to` is the place after its last character. */
 export interface Span {
   readonly from: Place;

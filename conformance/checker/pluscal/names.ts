@@ -1,7 +1,18 @@
 /** Gives each variable, label, procedure and process a unique name, because TLA+ has a single namespace. */
 import { Expression } from './expression.ts';
-import { Mistake, type Place } from './mistake.ts';
-import type { Algorithm, Assignment, Block, Declaration, Procedure, Process, Statement, Step } from './tree.ts';
+import { Mistake, type Place, NOWHERE } from './mistake.ts';
+import {
+  type Algorithm,
+  type Assignment,
+  type Declaration,
+  type Procedure,
+  type Process,
+  type Statement,
+  type Step,
+  blocksOf,
+  mapBlocks,
+  mapExpressions,
+} from './tree.ts';
 
 /** In the order in which names are changed: global variables keep theirs. */
 const KINDS = ['Global variable', 'Label', 'Procedure', 'Process', 'Process variable', 'Procedure variable', 'Parameter'] as const;
@@ -17,8 +28,6 @@ interface Entry {
   newName: string;
 }
 
-const NOWHERE: Place = { line: 0, col: 0 };
-
 export interface Renamed {
   readonly algorithm: Algorithm<Step>;
   /** Comment lines that list the renamings. */
@@ -28,7 +37,7 @@ export interface Renamed {
 export function renamed(algorithm: Algorithm<Step>, hasDefault: boolean): Renamed {
   const names = new Names(algorithm);
   const report = names.distinguish();
-  const result = new Renamer(names).algorithm(algorithm);
+  const result = renamedAlgorithm(algorithm, names);
   if (hasDefault) names.checkDefault();
   return { algorithm: result, report };
 }
@@ -80,15 +89,9 @@ class Names {
   }
 
   private addLabels(statements: readonly Statement[], context: string, contextKind: string): void {
-    const within = ({ first, steps }: Block): void => {
+    for (const { first, steps } of statements.flatMap(blocksOf)) {
       this.addLabels(first, context, contextKind);
       this.addSteps(steps, context, contextKind);
-    };
-    for (const statement of statements) {
-      if (statement.kind === 'if') [statement.then, statement.else].forEach(within);
-      else if (statement.kind === 'either') statement.clauses.forEach(within);
-      else if (statement.kind === 'while') within(statement.body);
-      else if (statement.kind === 'with') this.addLabels(statement.body, context, contextKind);
     }
   }
 
@@ -129,156 +132,104 @@ function changeText({ kind, name, context, contextKind, at, newName }: Entry): s
   return `\\* ${kind} ${name}${where} at line ${at.line} col ${at.col} changed to ${newName}`;
 }
 
+function renamedAlgorithm(algorithm: Algorithm<Step>, names: Names): Algorithm<Step> {
+  const global = new Renamer(names, '');
+  const declarations = global.declarations(algorithm.declarations);
+  const procedures = algorithm.procedures.map((procedure) => {
+    const renamer = new Renamer(names, procedure.name);
+    return { ...renamer.part(procedure, 'Procedure'), params: renamer.declarations(procedure.params) };
+  });
+  if (algorithm.processes === undefined) return { ...algorithm, declarations, procedures, body: global.steps(algorithm.body) };
+  return {
+    ...algorithm,
+    declarations,
+    procedures: procedures.map((procedure) => ({ ...procedure, calls: calledBy(procedure.name, procedures) })),
+    processes: algorithm.processes.map((process) => ({
+      ...new Renamer(names, process.name).part(process, 'Process'),
+      calls: [...new Set([...process.calls, ...process.calls.flatMap((call) => calledBy(call, procedures))])],
+    })),
+  };
+}
+
+/** The procedures that a procedure calls, directly or indirectly, in the order of their definitions. */
+function calledBy(caller: string, procedures: readonly Procedure<Step>[]): readonly string[] {
+  const calls = new Map(procedures.map((procedure) => [procedure.name, procedure.calls]));
+  const found = new Set(calls.get(caller));
+  // The loop also visits the names that it adds.
+  for (const name of found) for (const next of calls.get(name) ?? []) found.add(next);
+  return [...calls.keys()].filter((name) => found.has(name));
+}
+
+/** Applies the new names within one context. */
 class Renamer {
   private readonly names: Names;
+  private readonly context: string;
 
-  constructor(names: Names) {
+  constructor(names: Names, context: string) {
     this.names = names;
+    this.context = context;
   }
 
-  algorithm(algorithm: Algorithm<Step>): Algorithm<Step> {
-    const declarations = this.declarations(algorithm.declarations, '');
-    const procedures = algorithm.procedures.map((procedure) => this.procedure(procedure));
-    if (algorithm.processes === undefined) return { ...algorithm, declarations, procedures, body: this.steps(algorithm.body, '') };
-    const called = reachable(procedures);
+  part<P extends Procedure<Step> | Process<Step>>(part: P, kind: Kind): P {
     return {
-      ...algorithm,
-      declarations,
-      procedures: procedures.map((procedure) => ({
-        ...procedure,
-        calls: procedures.map(({ name }) => name).filter((name) => called(procedure.name).has(name)),
-      })),
-      processes: algorithm.processes.map((process) => this.process(process, procedures, called)),
+      ...part,
+      name: this.names.of(kind, part.name, ''),
+      declarations: this.declarations(part.declarations),
+      plus: part.plus.map((label) => this.label(label)),
+      minus: part.minus.map((label) => this.label(label)),
+      body: this.steps(part.body),
     };
   }
 
-  private part({
-    name,
-    declarations,
-    plus,
-    minus,
-  }: Procedure<Step> | Process<Step>): Pick<Process<Step>, 'declarations' | 'plus' | 'minus'> {
-    const labels = (all: readonly string[]): readonly string[] => all.map((label) => this.names.of('Label', label, name));
-    return { declarations: this.declarations(declarations, name), plus: labels(plus), minus: labels(minus) };
+  declarations(declarations: readonly Declaration[]): readonly Declaration[] {
+    return declarations.map((one) => ({ ...one, name: this.names.ofVariable(one.name, this.context), value: this.expression(one.value) }));
   }
 
-  private procedure(procedure: Procedure<Step>): Procedure<Step> {
-    const { name, params, body } = procedure;
-    return {
-      ...procedure,
-      ...this.part(procedure),
-      params: this.declarations(params, name),
-      body: this.steps(body, name),
-      name: this.names.of('Procedure', name, ''),
-    };
+  steps(steps: readonly Step[]): readonly Step[] {
+    return steps.map((step) => ({ ...step, label: this.label(step.label), statements: step.statements.map((one) => this.statement(one)) }));
   }
 
-  private process(
-    process: Process<Step>,
-    procedures: readonly Procedure<Step>[],
-    called: (name: string) => ReadonlySet<string>,
-  ): Process<Step> {
-    const { name, body, calls } = process;
-    const all = calls.flatMap((call) => [call, ...procedures.map((p) => p.name).filter((p) => called(call).has(p))]);
-    return {
-      ...process,
-      ...this.part(process),
-      body: this.steps(body, name),
-      name: this.names.of('Process', name, ''),
-      calls: [...new Set([...calls, ...all])],
-    };
+  private label(label: string): string {
+    return this.names.of('Label', label, this.context);
   }
 
-  private declarations(declarations: readonly Declaration[], context: string): readonly Declaration[] {
-    return declarations.map((declaration) => ({
-      ...declaration,
-      name: this.names.ofVariable(declaration.name, context),
-      value: this.expression(declaration.value, context),
-    }));
-  }
-
-  private expression(expression: Expression, context: string): Expression {
+  private expression(expression: Expression): Expression {
     const changes = new Map<string, Expression>();
     for (const { kind, text } of expression.words()) {
-      const newName = kind === 'name' ? this.names.ofVariable(text, context) : text;
+      const newName = kind === 'name' ? this.names.ofVariable(text, this.context) : text;
       if (newName !== text) changes.set(text, Expression.line([['name', newName]]));
     }
     return changes.size === 0 ? expression : expression.with(changes, false);
   }
 
-  private steps(steps: readonly Step[], context: string): readonly Step[] {
-    return steps.map((step) => ({
-      ...step,
-      label: this.names.of('Label', step.label, context),
-      statements: this.statements(step.statements, context),
-    }));
+  private statement(statement: Statement): Statement {
+    const own = mapExpressions(this.withTargets(statement), (expression) => this.expression(expression));
+    return mapBlocks(own, ({ first, steps }) => ({ first: first.map((inner) => this.statement(inner)), steps: this.steps(steps) }));
   }
 
-  private statements(statements: readonly Statement[], context: string): readonly Statement[] {
-    return statements.map((statement) => this.statement(statement, context));
-  }
-
-  private statement(statement: Statement, context: string): Statement {
-    const { names } = this;
-    const value = (expression: Expression): Expression => this.expression(expression, context);
-    const within = ({ first, steps }: Block): Block => ({ first: this.statements(first, context), steps: this.steps(steps, context) });
-    const procedure = <N extends string | undefined>(name: N): string | N =>
-      name === undefined ? name : names.of('Procedure', name, context);
+  /** Renames the variables that a statement assigns, or the procedure or label that it leads to. */
+  private withTargets(statement: Statement): Statement {
+    const { names, context } = this;
+    const procedure = (name: string): string => names.of('Procedure', name, context);
     switch (statement.kind) {
       case 'assign':
-        return { ...statement, parts: statement.parts.map((part) => this.assignment(part, context)) };
-      case 'if':
-        return { ...statement, test: value(statement.test), then: within(statement.then), else: within(statement.else) };
-      case 'either':
-        return { ...statement, clauses: statement.clauses.map(within) };
-      case 'while':
-        return { ...statement, test: value(statement.test), body: within(statement.body) };
-      case 'with':
-        return { ...statement, value: value(statement.value), body: this.statements(statement.body, context) };
-      case 'when':
-      case 'print':
-      case 'assert':
-        return { ...statement, value: value(statement.value) };
+        return { ...statement, parts: statement.parts.map((part) => this.assignment(part)) };
       case 'call':
-        return { ...statement, to: procedure(statement.to), args: statement.args.map(value) };
       case 'callReturn':
-        return { ...statement, to: procedure(statement.to), from: procedure(statement.from), args: statement.args.map(value) };
+        return { ...statement, to: procedure(statement.to) };
       case 'callGoto':
-        return { ...statement, to: procedure(statement.to), after: procedure(statement.after), args: statement.args.map(value) };
-      case 'return':
-        return { ...statement, from: procedure(statement.from) };
+        return { ...statement, to: procedure(statement.to), after: procedure(statement.after) };
       case 'goto':
         if (statement.to !== 'Done' && !names.has('Label', statement.to, context))
           throw new Mistake(`There is no label ${statement.to} to go to`, statement.at);
-        return { ...statement, to: names.of('Label', statement.to, context) };
-      case 'skip':
-      case 'macro':
+        return { ...statement, to: this.label(statement.to) };
+      default:
         return statement;
     }
   }
 
-  private assignment(part: Assignment, context: string): Assignment {
-    return {
-      ...part,
-      variable: this.names.ofVariable(part.variable, context),
-      index: this.expression(part.index, context),
-      value: this.expression(part.value, context),
-    };
+  private assignment(part: Assignment): Assignment {
+    const variable = this.names.ofVariable(part.variable, this.context);
+    return { ...part, variable, index: this.expression(part.index), value: this.expression(part.value) };
   }
-}
-
-/** The procedures that each procedure calls, directly or indirectly. */
-function reachable(procedures: readonly Procedure<Step>[]): (name: string) => ReadonlySet<string> {
-  return (name) => {
-    const found = new Set<string>();
-    const visit = (from: string): void => {
-      for (const call of procedures.find((p) => p.name === from)?.calls ?? [])
-        if (!found.has(call) && procedures.some((p) => p.name === call)) {
-          found.add(call);
-          visit(call);
-        }
-    };
-    visit(name);
-    return found;
-  };
 }

@@ -1,4 +1,4 @@
-/** The lines of a translation, and which variables an action has changed so far. */
+/** The lines of a translation. */
 import type { Expression, Mention } from './expression.ts';
 import type { Origin, Place, Span } from './mistake.ts';
 
@@ -71,40 +71,6 @@ export class Output {
     lines.forEach((text, i) => {
       this.line(`${i === 0 ? before : indent}${text}${i === lines.length - 1 ? after : ''}`);
     });
-  }
-}
-
-/** Counts an action's assignments to each variable. A second assignment is an error. */
-export class Changes {
-  private readonly counts: Map<string, number>;
-
-  constructor(variables: Iterable<string>, counts: Iterable<readonly [string, number]> = []) {
-    this.counts = new Map([...[...variables].map((name) => [name, 0] as const), ...counts]);
-  }
-
-  copy(): Changes {
-    return new Changes([], this.counts);
-  }
-
-  has(variable: string): boolean {
-    return (this.counts.get(variable) ?? 0) > 0;
-  }
-
-  /** Records an assignment. @returns the number of assignments to this variable so far */
-  add(variable: string): number {
-    const count = (this.counts.get(variable) ?? 0) + 1;
-    this.counts.set(variable, count);
-    return count;
-  }
-
-  /** Adds the assignments of another branch of the action. */
-  merge(other: Changes): void {
-    for (const [name, count] of other.counts) this.counts.set(name, Math.max(count, this.counts.get(name) ?? 0));
-  }
-
-  /** The variables that are not assigned here. With `other`, only those that it assigns. */
-  unchanged(other?: Changes): readonly string[] {
-    return [...this.counts].filter(([name, count]) => count === 0 && (other === undefined || other.has(name))).map(([name]) => name);
   }
 }
 

@@ -3,8 +3,18 @@ import { Expression } from './expression.ts';
 import { expandMacros } from './macros.ts';
 import { Mistake, type Place, type Span, spanAt } from './mistake.ts';
 import type { Reader } from './reader.ts';
-import type { Part, Procedure, Process, Statement } from './tree.ts';
-import { type Algorithm, type Assignment, type Block, block, type Declaration, type Fairness, type Macro } from './tree.ts';
+import {
+  type Algorithm,
+  type Assignment,
+  type Block,
+  block,
+  type Declaration,
+  type Fairness,
+  type Macro,
+  type Procedure,
+  type Process,
+  type Statement,
+} from './tree.ts';
 
 /** A parsed algorithm, with the facts that its steps and fairness depend on. */
 export interface Parsed {
@@ -28,6 +38,10 @@ const STATEMENT_WORDS: ReadonlySet<string> = new Set(
 
 const INITIAL = Expression.line([['initial', 'defaultInitValue']]);
 
+function newPart(): { plus: string[]; plusSpans: Span[]; minus: string[]; calls: string[] } {
+  return { plus: [], plusSpans: [], minus: [], calls: [] };
+}
+
 export class Parser {
   private readonly reader: Reader;
   /** The fairness of a process without `fair`. */
@@ -41,11 +55,8 @@ export class Parser {
   private hasGoto: boolean = false;
   private hasGotoDone: boolean = false;
   private hasDefault: boolean = false;
-  /** These belong to the last procedure or process. As in the Java translator, later code adds to them, which affects the checksum. */
-  private plus: string[] = [];
-  private plusSpans: Span[] = [];
-  private minus: string[] = [];
-  private calls: string[] = [];
+  /** The lists of the last procedure or process. As in the Java translator, later code adds to them, which affects the checksum. */
+  private part = newPart();
 
   constructor(reader: Reader, fairness: Fairness, mayHaveFairBody: boolean) {
     this.reader = reader;
@@ -110,6 +121,21 @@ export class Parser {
     }
   }
 
+  /** Only the syntax without braces has `end if;` and the like. */
+  private endStatement(what: string): void {
+    if (this.isBraced) return;
+    this.endOf(what);
+    this.reader.semicolon();
+  }
+
+  private body(what: string): readonly Statement[] {
+    this.begin();
+    const body = this.statements();
+    this.endOf(what);
+    this.reader.skip(';');
+    return body;
+  }
+
   private declarations(): readonly Declaration[] {
     const { reader } = this;
     if (!reader.skip('variables')) reader.expect('variable');
@@ -139,10 +165,7 @@ export class Parser {
     reader.expect('macro');
     const name = reader.take();
     const params = this.list(() => reader.take());
-    this.begin();
-    const body = this.statements();
-    this.endOf('macro');
-    reader.skip(';');
+    const body = this.body('macro');
     this.isInMacro = false;
     return { name, params, body: expandMacros(body, known), written: body };
   }
@@ -166,7 +189,7 @@ export class Parser {
     const at = reader.place;
     const name = reader.take();
     this.procedure = name;
-    const part = this.newPart();
+    this.part = newPart();
     const params = this.list(() => this.declaration('='));
     const declarations: Declaration[] = [];
     if (!reader.isNext('begin', '{')) {
@@ -176,20 +199,9 @@ export class Parser {
         reader.commaOrSemicolon();
       }
     }
-    this.begin();
-    const body = this.statements();
-    this.endOf('procedure');
-    reader.skip(';');
+    const body = this.body('procedure');
     this.procedure = undefined;
-    return { name, at, params, declarations, body, ...part };
-  }
-
-  private newPart(): Pick<Part, 'plus' | 'plusSpans' | 'minus' | 'calls'> {
-    this.plusSpans = [];
-    this.plus = [];
-    this.minus = [];
-    this.calls = [];
-    return { plus: this.plus, plusSpans: this.plusSpans, minus: this.minus, calls: this.calls };
+    return { name, at, params, declarations, body, ...this.part };
   }
 
   private processes(): readonly Process<Statement>[] {
@@ -209,16 +221,13 @@ export class Parser {
     const name = reader.take();
     const isEqual = reader.equalOrIn();
     const id = reader.expression();
-    const part = this.newPart();
+    this.part = newPart();
     if (this.isBraced) reader.expect(')');
     const written = id.spanFrom(start) ?? reader.fail('The identifier of a process is missing');
     const heading = this.isBraced ? { from: start, to: spanAt(reader.place, 1).to } : written;
     const declarations = reader.isNext('begin', '{') ? [] : this.declarations();
-    this.begin();
-    const body = this.statements();
-    this.endOf('process');
-    reader.skip(';');
-    return { name, at, isEqual, id: id.withoutOrigins(), heading, fairness, declarations, body, ...part };
+    const body = this.body('process');
+    return { name, at, isEqual, id: id.withoutOrigins(), heading, fairness, declarations, body, ...this.part };
   }
 
   private statements(): readonly Statement[] {
@@ -263,11 +272,10 @@ export class Parser {
     if (label === 'Done' || label === 'Error') reader.fail(`No label can be named ${label}`);
     reader.expect(':');
     this.labels.add(label);
-    const sign = reader.isNext('+') ? this.plus : reader.isNext('-') ? this.minus : undefined;
-    if (sign !== undefined) {
-      reader.take();
-      sign.push(label);
-      if (sign === this.plus) this.plusSpans.push({ from, to: spanAt(reader.place, 1).to });
+    if (reader.isNext('+', '-')) {
+      const sign = reader.take() === '+' ? 'plus' : 'minus';
+      this.part[sign].push(label);
+      if (sign === 'plus') this.part.plusSpans.push({ from, to: spanAt(reader.place, 1).to });
       this.fairLabel ??= reader.place;
     }
     return label;
@@ -325,10 +333,7 @@ export class Parser {
     if (!this.isBraced && reader.isNext('elsif')) otherwise = [this.ifStatement('', 'elsif')];
     else if (reader.skip('else')) otherwise = this.clause();
     else if (!this.isBraced && !reader.isNext('end')) reader.fail('Expected "else", "elsif" or "end"');
-    if (!this.isBraced && word === 'if') {
-      this.endOf('if');
-      reader.semicolon();
-    }
+    if (word === 'if') this.endStatement('if');
     if (then.length + otherwise.length === 0) reader.fail('An "if" has no statement');
     return { kind: 'if', at, label, test, then: block(then), else: block(otherwise), isBroken: false };
   }
@@ -343,10 +348,7 @@ export class Parser {
       if (first.length === 0) throw new Mistake('A clause of "either" has no statement', at);
       clauses.push(block(first));
     } while (reader.skip('or'));
-    if (!this.isBraced) {
-      this.endOf('either');
-      reader.semicolon();
-    }
+    this.endStatement('either');
     if (clauses.length === 1) throw new Mistake('An "either" has no "or"', at);
     return { kind: 'either', at, label, clauses, isBroken: false };
   }
@@ -365,10 +367,7 @@ export class Parser {
     if (reader.isNext(this.isBraced ? ')' : 'do')) {
       reader.take();
       body = this.clause();
-      if (!this.isBraced) {
-        this.endOf('with');
-        reader.semicolon();
-      }
+      this.endStatement('with');
     } else body = [this.withStatement('')];
     if (body.length === 0) throw new Mistake('A "with" has no statement', at);
     return { kind: 'with', at, label, name, isEqual, value, body, span: value.spanFrom(start) };
@@ -381,10 +380,7 @@ export class Parser {
     const test = this.test('while');
     if (!this.isBraced) reader.expect('do');
     const body = this.clause();
-    if (!this.isBraced) {
-      this.endOf('while');
-      reader.semicolon();
-    }
+    this.endStatement('while');
     if (body.length === 0) reader.fail('A "while" has no statement');
     return { kind: 'while', at, label, test, body: block(body) };
   }
@@ -425,7 +421,7 @@ export class Parser {
     const to = reader.take();
     const args = this.args();
     reader.semicolon();
-    if (!this.calls.includes(to)) this.calls.push(to);
+    if (!this.part.calls.includes(to)) this.part.calls.push(to);
     if (reader.skip('return')) {
       reader.semicolon();
       return { kind: 'callReturn', at, label, to, args, from: this.procedure };

@@ -203,11 +203,8 @@ export function translationState(text: string): TranslationState {
   const { pcal, tla } = checksumsIn(plain[begin] ?? '');
   const isNewTranslation = tla !== undefined && tla !== checksum(lines.slice(begin + 1, last).join(''));
   const isNewAlgorithm = pcal !== undefined && pcal !== translatable(lines)?.pcal;
-  const algorithm = isNewAlgorithm ? 'the algorithm' : undefined;
-  return {
-    isMissing: false,
-    changed: isNewTranslation ? (isNewAlgorithm ? 'the algorithm and its translation' : 'the translation') : algorithm,
-  };
+  if (isNewAlgorithm) return { ...CURRENT, changed: isNewTranslation ? 'the algorithm and its translation' : 'the algorithm' };
+  return isNewTranslation ? { ...CURRENT, changed: 'the translation' } : CURRENT;
 }
 
 /** Analyses an algorithm, or returns undefined if it has an error. */
@@ -236,8 +233,7 @@ const DELIMITER = '\\* Add statements after this line.';
 
 /** The configuration file for a translation. @param before the text of the existing configuration, if any */
 export function configurationOf({ options, hasDefault }: Pick<Translation, 'options' | 'hasDefault'>, before: string | undefined): string {
-  const lines = before === undefined ? [DELIMITER] : before.split(/\r\n|\r|\n/);
-  if (before !== undefined && lines.at(-1) === '') lines.pop();
+  const lines = before === undefined ? [DELIMITER] : linesOf(before);
   const delimiter = lines.findIndex((line) => line.includes(DELIMITER));
   const kept = delimiter < 0 ? [DELIMITER, ...lines] : lines.slice(delimiter);
   const result = [

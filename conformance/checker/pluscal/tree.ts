@@ -148,6 +148,34 @@ export function blocksOf(statement: Statement): readonly Block[] {
   }
 }
 
+/** Copies a statement, and maps the blocks directly within it. */
+export function mapBlocks(statement: Statement, map: (inner: Block) => Block): Statement {
+  switch (statement.kind) {
+    case 'if':
+      return { ...statement, then: map(statement.then), else: map(statement.else) };
+    case 'either':
+      return { ...statement, clauses: statement.clauses.map(map) };
+    case 'while':
+      return { ...statement, body: map(statement.body) };
+    case 'with':
+      return { ...statement, body: map(block(statement.body)).first };
+    default:
+      return statement;
+  }
+}
+
+/** Copies a statement that is no assignment, and maps its own expressions. */
+export function mapExpressions(statement: Statement, map: (expression: Expression) => Expression): Statement {
+  if ('args' in statement) return { ...statement, args: statement.args.map(map) };
+  if ('test' in statement) return { ...statement, test: map(statement.test) };
+  return 'value' in statement ? { ...statement, value: map(statement.value) } : statement;
+}
+
+/** The bodies of the procedures, of the processes and of the algorithm itself. */
+export function bodiesOf<B>({ procedures, processes = [], body }: Algorithm<B>): readonly (readonly B[])[] {
+  return [...[...procedures, ...processes].map((part) => part.body), body];
+}
+
 /** All statements in a body, at any depth. */
 export function allStatements(body: readonly (Statement | Step)[]): readonly Statement[] {
   return body.flatMap((one) =>

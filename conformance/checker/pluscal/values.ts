@@ -4,14 +4,10 @@ import type { Expression } from './expression.ts';
 import type { Finding, Place } from './mistake.ts';
 import { needsParentheses } from './output.ts';
 import { formulaOf, unprimedNames } from './parsed.ts';
-import { type Algorithm, allStatements, blocksOf, type Declaration, expressionsOf, type Statement, type Step } from './tree.ts';
+import { type Algorithm, allStatements, blocksOf, type Declaration, expressionsOf, type Statement, type Step, bodiesOf } from './tree.ts';
 
 /** The variables that a step has assigned to so far, and where. */
 type Assigned = ReadonlyMap<string, Place>;
-
-function stepsOf({ procedures, processes = [], body }: Algorithm<Step>): readonly Step[] {
-  return [...[...procedures, ...processes].flatMap((part) => part.body), ...body];
-}
 
 /** After an assignment, the translation primes the variable, but not a definition that reads it. */
 export function oldValues(actions: Algorithm<Step>, definitions: readonly Unit[]): readonly Finding[] {
@@ -38,7 +34,7 @@ export function oldValues(actions: Algorithm<Step>, definitions: readonly Unit[]
     const own = statement.kind === 'assign' ? statement.parts.map(({ variable, at }) => [variable, at] as const) : [];
     return new Map([...before, ...own, ...blocksOf(statement).flatMap(({ first }) => [...first.reduce(after, before)])]);
   };
-  for (const { statements } of stepsOf(actions)) statements.reduce(after, new Map());
+  for (const { statements } of bodiesOf(actions).flat()) statements.reduce(after, new Map());
   return found;
 }
 
@@ -53,7 +49,7 @@ export function missingParentheses(actions: Algorithm<Step>): readonly Finding[]
   // The others are functions of the process, so their values stand in brackets.
   const plain = [...declarations, ...(processes === undefined ? ofProcedures : [])];
   const names = new Set([...plain, ...ofSingles].map(({ name }) => name));
-  const assignments = allStatements(stepsOf(actions))
+  const assignments = allStatements(bodiesOf(actions).flat())
     .flatMap((statement) => (statement.kind === 'assign' ? statement.parts : []))
     .flatMap(({ variable: name, index, value, at }) => (index.isEmpty && names.has(name) ? [{ name, value, at }] : []));
   const long = [...plain, ...assignments].filter(({ value }) => value.wordLines().length > 1 && !needsParentheses(value));

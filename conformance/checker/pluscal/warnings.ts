@@ -1,8 +1,8 @@
 /** The translation matches pcal.trans byte for byte, including its bugs. This file warns about them at their location in the algorithm. */
 import { allOf, formatLoc, type Loc, orUndefined, type Source, TlaError } from '../common/errors.ts';
 import { NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
-import { type ModuleReader, resolveModule } from '../semantics/modules.ts';
-import { parseModule, parseModules } from '../syntax/parser.ts';
+import { type ModuleReader, loadModule } from '../semantics/modules.ts';
+import { parseModules } from '../syntax/parser.ts';
 import { lostFairness, lostJumps, lostParameters } from './calls.ts';
 import { captures } from './captures.ts';
 import type { Finding, Place } from './mistake.ts';
@@ -93,7 +93,7 @@ function errorsOf(source: Source, read: ModuleReader): { readonly errors: readon
     return { path: `${name}.tla`, text: `---- MODULE ${name} ----\n====` };
   };
   try {
-    resolveModule(parseModule(source), { read: readOrEmpty, parse: parseModule, parseAll: parseModules });
+    loadModule(source, readOrEmpty);
     return { errors: [], isComplete };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
@@ -122,8 +122,6 @@ function originOf({ actions, file }: Analysed, written: readonly Line[], index: 
   const start = { line: file.line + 1, col: file.column + 1 };
   if (word !== undefined) return word.at;
   if (declared !== undefined && (col === 1 || line?.statement === undefined)) return declared.at;
-  return (
-    line?.statement ??
-    (col === 1 && name !== undefined && /^(vars|ProcSet|Init|Next|Spec|Terminat\w+)$/.test(name) ? start : (near?.at ?? start))
-  );
+  const isOwnDefinition = col === 1 && /^(vars|ProcSet|Init|Next|Spec|Terminat\w+)$/.test(name ?? '');
+  return line?.statement ?? (isOwnDefinition ? start : (near?.at ?? start));
 }

@@ -143,7 +143,8 @@ class Copier {
   }
 
   private call(x: XOf<'call'>): X {
-    const [op, loc] = [this.substituted(x.op), x.loc];
+    const op = this.substituted(x.op);
+    const { loc } = x;
     const by = op.k === 'param' ? undefined : this.overrides.of(op);
     if (by?.k === 'const') return { k: 'ref', sym: by, loc, replaces: op };
     // The replacement of an associative operator need not be associative.

@@ -228,6 +228,11 @@ export function forEachChild(x: X, f: (child: X) => void): void {
   }
 }
 
+/** The expressions that `forEachChild` visits. */
+export function subexpressionsOf(x: X): readonly X[] {
+  return childrenOf(x).filter((child) => child !== undefined);
+}
+
 function childrenOf(x: X): readonly (X | undefined)[] {
   switch (x.k) {
     case 'num':
@@ -275,6 +280,18 @@ function childrenOf(x: X): readonly (X | undefined)[] {
     case 'fairness':
       return [x.action, x.sub];
   }
+}
+
+/** The body of the definition that an expression calls, if it is such a call. */
+export function calledBody(x: X): X | undefined {
+  return x.k === 'call' && x.op.k === 'op' ? x.op.body : undefined;
+}
+
+/** An expression, its subexpressions and the bodies that they call, depth first and each once. */
+export function reachedFrom(x: X, seen: Set<X> = new Set()): ReadonlySet<X> {
+  seen.add(x);
+  for (const part of [...childrenOf(x), calledBody(x)]) if (part !== undefined && !seen.has(part)) reachedFrom(part, seen);
+  return seen;
 }
 
 /** The operators that a node calls or passes on. */
@@ -344,7 +361,8 @@ export function isClosed(x: X): boolean {
 
 /** Wraps an expression in the LET definitions that it uses, if `isKnown` accepts them. */
 export function withDefinitions(x: X, isKnown: (op: OpSym) => boolean = () => true): X {
-  const [defs, seen] = [new Set<OpSym>(), new Set<OpSym>()];
+  const defs = new Set<OpSym>();
+  const seen = new Set<OpSym>();
   const visit = (y: X): void => {
     for (const sym of freeIn(y)) {
       if (sym.k !== 'op' || sym.body === undefined || seen.has(sym) || !isKnown(sym)) continue;
@@ -375,15 +393,9 @@ export function withoutValue({ name, loc }: Pick<VarSym, 'name' | 'loc'>): TlaEr
 }
 
 /** The first variable in an expression or in the definitions that it calls, with its location. */
-export function variableIn(x: X, seen: Set<X> = new Set()): { readonly name: string; readonly loc: Loc } | undefined {
-  if (seen.has(x)) return undefined;
-  seen.add(x);
-  if (x.k === 'ref') return x.sym.k === 'var' ? { name: x.sym.name, loc: x.loc } : undefined;
-  let found: ReturnType<typeof variableIn>;
-  forEachChild(x, (child) => {
-    found ??= variableIn(child, seen);
-  });
-  return found ?? (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined ? variableIn(x.op.body, seen) : undefined);
+export function variableIn(x: X): { readonly name: string; readonly loc: Loc } | undefined {
+  for (const part of reachedFrom(x)) if (part.k === 'ref' && part.sym.k === 'var') return { name: part.sym.name, loc: part.loc };
+  return undefined;
 }
 
 /**

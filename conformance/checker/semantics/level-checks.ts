@@ -1,6 +1,6 @@
 /** SANY's level checks (Specifying Systems, 17.2), which reject ill-formed temporal formulas and double primes. */
 import type { Loc } from '../common/errors.ts';
-import { type ConstSym, calledBy, forEachChild, type OpSym, type VarSym, type X, type XOf } from './ir.ts';
+import { type ConstSym, calledBy, forEachChild, type OpSym, type VarSym, type X, type XOf, reachedFrom } from './ir.ts';
 import { levelOf, levelOfOperator, primes } from './levels.ts';
 import { type Entry, LevelError, type Mistakes } from './scope.ts';
 
@@ -77,16 +77,8 @@ export function checkSubstitutions(
 }
 
 /** Whether it calls an operator of module TLC, whose arguments may not affect its level, as with Print. */
-function asksTlc(x: X, seen: Set<OpSym> = new Set()): boolean {
-  let found = false;
-  if (x.k === 'call' && x.op.k === 'op' && !seen.has(x.op)) {
-    seen.add(x.op);
-    found = x.op.native?.startsWith('TLC') === true || (x.op.body !== undefined && asksTlc(x.op.body, seen));
-  }
-  forEachChild(x, (child) => {
-    found ||= asksTlc(child, seen);
-  });
-  return found;
+function asksTlc(x: X): boolean {
+  return [...reachedFrom(x)].some((part) => part.k === 'call' && part.op.k === 'op' && part.op.native?.startsWith('TLC'));
 }
 
 function fail(message: string, loc: Loc): never {

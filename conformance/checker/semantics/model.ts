@@ -4,7 +4,7 @@ import type { CfgName, CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
 import { alwaysOf, type Conjunct, conjunctsOf, kindOf, stepsOf } from './conjuncts.ts';
 import { flatten } from './flatten.ts';
-import type { Callee, ConstSym, Named, OpSym, ResolvedModule, VarSym, X } from './ir.ts';
+import type { Callee, ConstSym, Named, OpSym, ResolvedModule, X } from './ir.ts';
 import { levelOf } from './levels.ts';
 import { configPlace, Overrides } from './overrides.ts';
 import { counted, Run, witnessed } from './run.ts';
@@ -79,8 +79,7 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
       );
   });
   const behaviour = behaviourOf(module, config);
-  const implied: Implied = { invariants: [], impliedInits: [], impliedActions: [], liveness: [] };
-  for (const p of config.properties) classify({ name: p.name, x: operator(module, p, 'property') }, implied, module.variables);
+  const implied = impliedBy(module, named(config.properties, 'property'));
   const possible = named(config.possible, 'possible');
   if (config.symmetry.length > 1) throw new TlaError('config', 'More than one SYMMETRY is given', config.symmetry[1]?.loc);
   return {
@@ -99,10 +98,8 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
     ],
     assumes: module.assumes.map((a, i) => ({ name: a.name ?? `assumption ${i + 1}`, x: a.body })),
     ...behaviour,
+    ...implied,
     invariants: [...invariants, ...implied.invariants],
-    impliedInits: implied.impliedInits,
-    impliedActions: implied.impliedActions,
-    liveness: implied.liveness,
     constraints: named(config.constraints, 'constraint').map((part) => upTo(1, part, 'constraint')),
     actionConstraints: named(config.actionConstraints, 'action constraint'),
     symmetry: upTo(0, one(config.symmetry[0], 'symmetry'), 'symmetry'),
@@ -233,16 +230,10 @@ interface Implied {
   readonly liveness: Named[];
 }
 
-/** Splits one property into its invariants, initial predicates, step predicates and liveness conditions. */
-export function impliedBy(model: Model, property: Named): Implied {
-  const implied: Implied = { invariants: [], impliedInits: [], impliedActions: [], liveness: [] };
-  classify(property, implied, model.module.variables);
-  return implied;
-}
-
-/** Sorts the conjuncts of a PROPERTY, as TLC does, into initial predicates, invariants, action properties and the rest. */
-function classify(property: Named, into: Implied, variables: readonly VarSym[]): void {
-  for (const conjunct of conjunctsOf(property, true)) {
+/** Sorts the conjuncts of properties, as TLC does, into initial predicates, invariants, action properties and the rest. */
+export function impliedBy({ variables }: ResolvedModule, properties: readonly Named[]): Implied {
+  const into: Implied = { invariants: [], impliedInits: [], impliedActions: [], liveness: [] };
+  for (const conjunct of properties.flatMap((property) => conjunctsOf(property, true))) {
     const { name, x, isOfMany, close } = conjunct;
     const kind = kindOf(conjunct);
     const always = alwaysOf(x) ?? x;
@@ -257,6 +248,7 @@ function classify(property: Named, into: Implied, variables: readonly VarSym[]):
       into.impliedActions.push({ name, action: close(step), sub });
     }
   }
+  return into;
 }
 
 /** A model without behaviour and properties, in which only single expressions are evaluated. */

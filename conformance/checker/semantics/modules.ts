@@ -17,26 +17,19 @@ import {
 import { checkLevels, checkSubstitutions } from './level-checks.ts';
 import { namesInOrder } from './names.ts';
 import { copied, type Instance, originOf, type Statement, written } from './origins.ts';
-import { type ResolveContext, resolveDefinition, resolveExpr } from './resolve.ts';
-import { definitionIn, type Entry, Mistakes, nativeEntries, paramSym, recursivePlaceholder, Scope, Unreadable } from './scope.ts';
+import { type ResolveContext, Resolver } from './resolve.ts';
+import { definitionIn, type Entry, Mistakes, nativeEntries, paramSym, Scope, Unreadable, declareRecursive } from './scope.ts';
 import { Substitutions } from './substitutions.ts';
+import { parseModule, parseModules } from '../syntax/parser.ts';
 
 /** Returns the text of the module `name`, which the module in `from` refers to, or undefined if it is not found. */
 export type ModuleReader = (name: string, from: Source) => Source | undefined;
 
-/** How module texts are read and parsed. */
-export interface LoaderOptions {
-  readonly read: ModuleReader;
-  readonly parse: (source: Source) => Module;
-  /** All modules of a file, in their order. */
-  readonly parseAll: (source: Source) => readonly Module[];
-}
-
 /** Declarations collected for one context (the root, or one instance). */
 interface Context {
   /** The surroundings that give values to declared names; undefined for the root. */
-  readonly substitution: ((sym: ConstSym | VarSym) => Entry) | undefined;
-  readonly instance: Instance | undefined;
+  readonly substitution?: (sym: ConstSym | VarSym) => Entry;
+  readonly instance?: Instance;
   readonly instanceParams: readonly ParamSym[];
   readonly modules: Map<string, ModuleScope>;
   readonly constants: ConstSym[];
@@ -50,8 +43,6 @@ interface Context {
 
 function newContext(parts: Partial<Context>): Context {
   return {
-    substitution: undefined,
-    instance: undefined,
     instanceParams: [],
     modules: new Map(),
     constants: [],
@@ -71,26 +62,21 @@ interface ModuleScope {
   readonly nested: Map<string, { module: Module; scope: Scope }>;
 }
 
-/** Resolves the root module and all modules that it extends or instantiates. @throws TlaError `parse` */
-export function resolveModule(root: Module, options: LoaderOptions): ResolvedModule {
-  try {
-    const loader = new Loader(options);
-    return withinStack(
+/** Parses and resolves a module and all modules that it extends or instantiates. @throws TlaError */
+export function loadModule(source: Source, read: ModuleReader): ResolvedModule {
+  const root = parseModule(source);
+  const resolve = (loader: Loader): ResolvedModule =>
+    withinStack(
       () => loader.root(root),
       () => loader.place ?? root.loc,
     );
+  try {
+    return resolve(new Loader(read, root.source));
   } catch (error) {
     if (!(error instanceof TlaError) || error.errorClass !== 'parse' || error instanceof Unreadable) throw error;
     // Resolve again to collect all errors. The first pass does not, so that correct modules load quickly.
     const mistakes = new Mistakes();
-    mistakes.keeping(
-      () =>
-        withinStack(
-          () => new Loader(options, mistakes).root(root),
-          () => root.loc,
-        ),
-      undefined,
-    );
+    mistakes.keeping(() => resolve(new Loader(read, root.source, mistakes)), undefined);
     const [first, ...others] = mistakes.all();
     throw first === undefined ? error : withOthers(first, others);
   }
@@ -99,7 +85,7 @@ export function resolveModule(root: Module, options: LoaderOptions): ResolvedMod
 class Loader {
   /** The unit that is being resolved. */
   place: Loc | undefined;
-  private readonly options: LoaderOptions;
+  private readonly read: ModuleReader;
   private readonly parsed: Map<string, Module> = new Map();
   private readonly natives: Map<string, Map<string, Entry>> = new Map();
   private readonly reading: Module[] = [];
@@ -116,10 +102,11 @@ class Loader {
   /** Keyed by name and location, because a module is resolved once for each of its instances. */
   private readonly duplicates: Map<string, Duplicate> = new Map();
   private readonly mistakes: Mistakes | undefined;
-  private rootSource: Source | undefined;
+  private readonly rootSource: Source;
 
-  constructor(options: LoaderOptions, mistakes?: Mistakes) {
-    this.options = options;
+  constructor(read: ModuleReader, rootSource: Source, mistakes?: Mistakes) {
+    this.read = read;
+    this.rootSource = rootSource;
     this.mistakes = mistakes;
   }
 
@@ -135,7 +122,6 @@ class Loader {
   root(module: Module): ResolvedModule {
     const ctx = newContext({});
     this.parsed.set(module.name, module);
-    this.rootSource = module.source;
     const resolved = this.module(module, ctx, undefined);
     this.place = undefined;
     for (const check of this.instances) this.kept(check);
@@ -171,7 +157,7 @@ class Loader {
   private load(name: string, from: Source, loc: Loc): Module {
     const known = this.parsed.get(name);
     if (known !== undefined) return known;
-    const source = this.options.read(name, this.standard.has(from) ? (this.rootSource ?? from) : from) ?? this.library(name);
+    const source = this.read(name, this.standard.has(from) ? this.rootSource : from) ?? this.library(name);
     const beside = source === undefined ? this.besideRoot(name) : undefined;
     if (beside !== undefined) return beside;
     if (source === undefined)
@@ -186,7 +172,7 @@ class Loader {
 
   private parse(source: Source): Module {
     try {
-      return this.options.parse(source);
+      return parseModule(source);
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
       throw Object.assign(new Unreadable(error.errorClass, error.message, error.loc, error.feature), { cause: error.cause });
@@ -195,9 +181,8 @@ class Loader {
 
   /** A module that stands in the root's file, after the root. */
   private besideRoot(name: string): Module | undefined {
-    if (this.rootSource === undefined || !new RegExp(`MODULE\\s+${name}\\b`).test(this.rootSource.text)) return undefined;
-    for (const module of this.options.parseAll(this.rootSource).slice(1))
-      if (!this.parsed.has(module.name)) this.parsed.set(module.name, module);
+    if (!new RegExp(`MODULE\\s+${name}\\b`).test(this.rootSource.text)) return undefined;
+    for (const module of parseModules(this.rootSource).slice(1)) if (!this.parsed.has(module.name)) this.parsed.set(module.name, module);
     return this.parsed.get(name);
   }
 
@@ -262,16 +247,12 @@ class Loader {
         for (const d of unit.decls) this.declare(scope, ctx, { k: 'var', name: d.name, index: ctx.variables.length, loc: d.loc });
         return;
       case 'recursive':
-        for (const d of unit.decls) {
-          const op = recursivePlaceholder(d, rctx, false);
-          declared.set(d.name, op);
-          scope.define(d.name, { k: 'op', op, prefix: ctx.instanceParams, local: false }, d.loc);
-        }
+        for (const d of unit.decls) declared.set(d.name, declareRecursive(d, scope, rctx, false));
         return;
       case 'opDef':
       case 'fcnDef': {
         const before = declared.get(unit.name);
-        const op = written(resolveDefinition(unit, scope, rctx, false, before), ctx.instance);
+        const op = written(new Resolver(rctx).definition(unit, scope, false, before), ctx.instance);
         if (!this.standard.has(module.source)) this.formulas.push(op);
         if (this.standard.has(module.source) && NATIVE_DEFINITIONS.get(module.name)?.has(unit.name))
           op.native = `${module.name}!${unit.name}`;
@@ -290,14 +271,14 @@ class Loader {
         return;
       case 'assume': {
         if (unit.body === undefined) return;
-        const body = resolveExpr(unit.body, scope, rctx);
-        this.fact(unit, body, module, into, ctx);
+        const body = new Resolver(rctx).expr(unit.body, scope);
+        defineFact(unit, body, scope, rctx);
         ctx.assumes.push({ name: unit.name, body });
         return;
       }
       case 'theorem':
         // A theorem is resolved for its errors only: the checker proves nothing with it.
-        this.theorem(unit, module, into, ctx);
+        this.theorem(unit, scope, rctx);
         return;
       case 'module':
         into.nested.set(unit.module.name, { module: unit.module, scope: scope.soFar() });
@@ -306,22 +287,15 @@ class Loader {
   }
 
   /** Theorems are never evaluated, so they may contain what the engine does not support. */
-  private theorem(unit: Extract<Unit, { k: 'theorem' }>, module: Module, into: ModuleScope, ctx: Context): void {
+  private theorem(unit: Extract<Unit, { k: 'theorem' }>, scope: Scope, ctx: ResolveContext): void {
     if (unit.body === undefined) return;
     try {
-      const body = resolveExpr(unit.body, into.scope, this.resolveContext(module, into, ctx));
-      if (ctx.substitution === undefined) this.formulas.push({ body });
-      this.fact(unit, body, module, into, ctx);
+      const body = new Resolver(ctx).expr(unit.body, scope);
+      if (ctx.instance === undefined) this.formulas.push({ body });
+      defineFact(unit, body, scope, ctx);
     } catch (e) {
       if (!(e instanceof TlaError && e.errorClass === 'unsupported')) throw e;
     }
-  }
-
-  /** The name of an assumption or theorem stands for its formula. */
-  private fact(unit: Extract<Unit, { k: 'assume' | 'theorem' }>, body: X, module: Module, into: ModuleScope, ctx: Context): void {
-    if (unit.name === undefined) return;
-    const op: OpSym = { ...definitionIn(this.resolveContext(module, into, ctx), unit.name, [], unit.loc), body, isFact: true };
-    into.scope.define(unit.name, { k: 'op', op: written(op, ctx.instance), prefix: ctx.instanceParams, local: false }, unit.loc);
   }
 
   private resolveContext(module: Module, into: ModuleScope, ctx: Context): ResolveContext {
@@ -419,6 +393,13 @@ class Loader {
     const entries = new Map([...resolved.scope.names].filter(([name, e]) => !e.local && !declaredNames.has(name)));
     return { entries, uses: [...substitutions.uses] };
   }
+}
+
+/** The name of an assumption or theorem stands for its formula. */
+function defineFact({ name, loc }: Extract<Unit, { k: 'assume' | 'theorem' }>, body: X, scope: Scope, ctx: ResolveContext): void {
+  if (name === undefined) return;
+  const op: OpSym = { ...definitionIn(ctx, name, [], loc), body, isFact: true };
+  scope.define(name, { k: 'op', op: written(op, ctx.instance), prefix: ctx.instanceParams, local: false }, loc);
 }
 
 /** The entry for a name such as `Op` or `I!J!Op`. */

@@ -4,7 +4,7 @@
  * their strings, each module after its imports.
  */
 import type { Module } from '../syntax/ast.ts';
-import { endOfComment } from '../syntax/tokens.ts';
+import { endOfComment, ESCAPES } from '../syntax/tokens.ts';
 
 /** The parts of a module's text that affect the order. */
 interface Words {
@@ -123,7 +123,6 @@ export function namesInOrder(root: Module, find: (name: string) => Module | unde
 
 const COMMENT_OR_STRING = /\(\*|\\\*[^\n]*|"(?:[^"\\]|\\.)*"/g;
 const TOKEN = /={4,}|-{4,}\s*(?=MODULE)|\\[A-Za-z]+|\w+|\S/g;
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', f: '\f' };
 
 /** A cache, because the models of a specification share their modules. */
 const scanned = new WeakMap<Module, Words>();

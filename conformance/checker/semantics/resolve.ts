@@ -26,11 +26,12 @@ import {
   PRIMITIVES,
   paramSym,
   primitiveAsOperator,
-  recursivePlaceholder,
   redefinition,
   Scope,
   unknown,
   withPrefix,
+  declareRecursive,
+  operatorIn,
 } from './scope.ts';
 import { labelled, selected, unsupportedName } from './subexpressions.ts';
 
@@ -46,28 +47,8 @@ export interface ResolveContext {
   instantiate(unit: Extract<Unit, { k: 'moduleDef' }>, scope: Scope): void;
 }
 
-/** Resolves an expression in a scope. @throws TlaError `parse` on unknown names and wrong arities. */
-export function resolveExpr(e: Expr, scope: Scope, ctx: ResolveContext): X {
-  return new Resolver(ctx).expr(e, scope);
-}
-
-/** Resolves a path without arguments to an operator. Returns undefined if the path names an expression. */
-export function resolveOperator(steps: readonly PathStep[], scope: Scope, ctx: ResolveContext): Callee | undefined {
-  return new Resolver(ctx).operatorOf(steps, scope);
-}
-
-/** Resolves a definition's parameters and body into a new symbol. */
-export function resolveDefinition(
-  unit: Extract<Unit, { k: 'opDef' | 'fcnDef' }>,
-  scope: Scope,
-  ctx: ResolveContext,
-  captures: boolean,
-  declared?: OpSym,
-): OpSym {
-  return new Resolver(ctx).definition(unit, scope, captures, declared);
-}
-
-class Resolver {
+/** Resolves the expressions of one module. Its methods throw a TlaError `parse` for unknown names and wrong arities. */
+export class Resolver {
   private readonly ctx: ResolveContext;
   private readonly at: ParamSym[] = [];
 
@@ -75,6 +56,7 @@ class Resolver {
     this.ctx = ctx;
   }
 
+  /** Resolves a definition's parameters and body into a new symbol, or into the one that RECURSIVE has declared. */
   definition(unit: Extract<Unit, { k: 'opDef' | 'fcnDef' }>, scope: Scope, captures: boolean, declared: OpSym | undefined): OpSym {
     const { ctx } = this;
     const own = unit.k === 'opDef' ? unit.params.map(paramSym) : [];
@@ -98,7 +80,7 @@ class Resolver {
       target.body = this.letIn({ k: 'let', defs: [unit], body: { k: 'id', name: unit.name, loc }, loc }, scope);
     } else {
       inner.names.set(unit.name, { k: 'op', op: target, prefix: ctx.instanceParams, local: true });
-      const { bounds, scope: bodyScope } = this.bounds(unit.bounds, inner, inner);
+      const { bounds, scope: bodyScope } = this.bounds(unit.bounds, inner);
       target.body = { k: 'fcn', bounds, body: this.expr(unit.body, bodyScope), self: target, loc: unit.loc };
     }
     return target;
@@ -112,11 +94,9 @@ class Resolver {
     const { loc } = e;
     switch (e.k) {
       case 'num':
-        return { k: 'num', value: e.value, loc };
       case 'str':
-        return { k: 'str', value: e.value, loc };
       case 'bool':
-        return { k: 'bool', value: e.value, loc };
+        return { ...e };
       case 'real':
         throw new TlaError('unsupported', `The real number ${e.text} cannot be evaluated`, loc, 'real numbers');
       case 'builtinSet':
@@ -157,37 +137,10 @@ class Resolver {
       case 'angleAction':
         return { k: e.k, action: this.expr(e.action, s), sub: this.expr(e.sub, s), loc };
       case 'fairness': {
-        const [sub, action] = [this.expr(e.sub, s), this.expr(e.action, s)];
+        const sub = this.expr(e.sub, s);
+        const action = this.expr(e.action, s);
         return { k: 'fairness', strong: e.strong, sub, action, own: this.ctx.own(action, sub), loc };
       }
-      default:
-        return this.collection(e, s);
-    }
-  }
-
-  /** Sets, functions, records, tuples and binders. */
-  private collection(
-    e: ExprOf<
-      | 'tuple'
-      | 'times'
-      | 'setEnum'
-      | 'setFilter'
-      | 'setMap'
-      | 'fcn'
-      | 'fcnSet'
-      | 'record'
-      | 'recordSet'
-      | 'except'
-      | 'quant'
-      | 'unboundedQuant'
-      | 'choose'
-      | 'fcnApply'
-      | 'dot'
-    >,
-    s: Scope,
-  ): X {
-    const { loc } = e;
-    switch (e.k) {
       case 'tuple':
       case 'times':
       case 'setEnum':
@@ -203,18 +156,16 @@ class Resolver {
         checkFields(e.fields, s);
         return { k: e.k, fields: e.fields.map((f) => ({ name: f.name, value: this.expr(f.value, s) })), loc };
       case 'setFilter': {
-        const { bounds, scope } = this.bounds([e.bound], s, s);
+        const { bounds, scope } = this.bounds([e.bound], s);
         return { k: 'setFilter', bound: nth(bounds, 0), body: this.expr(e.body, scope), loc };
       }
       case 'setMap':
+      case 'quant':
       case 'fcn': {
-        const { bounds, scope } = this.bounds(e.bounds, s, s);
+        const { bounds, scope } = this.bounds(e.bounds, s);
         const body = this.expr(e.body, scope);
+        if (e.k === 'quant') return { k: 'quant', q: e.q, bounds, body, loc };
         return e.k === 'fcn' ? { k: 'fcn', bounds, body, self: undefined, loc } : { k: 'setMap', bounds, body, loc };
-      }
-      case 'quant': {
-        const { bounds, scope } = this.bounds(e.bounds, s, s);
-        return { k: 'quant', q: e.q, bounds, body: this.expr(e.body, scope), loc };
       }
       case 'unboundedQuant': {
         const inner = new Scope(s);
@@ -261,8 +212,8 @@ class Resolver {
   }
 
   /** Bound sets are resolved outside of the names that they bind. */
-  private bounds(bounds: readonly Bound[], outer: Scope, parent: Scope): { bounds: readonly Binder[]; scope: Scope } {
-    const scope = new Scope(parent);
+  private bounds(bounds: readonly Bound[], outer: Scope): { bounds: readonly Binder[]; scope: Scope } {
+    const scope = new Scope(outer);
     const sets = bounds.map((b, i) => (i > 0 && bounds[i - 1]?.set === b.set ? undefined : this.expr(b.set, outer)));
     const out: Binder[] = [];
     bounds.forEach((b, i) => {
@@ -280,11 +231,7 @@ class Resolver {
     const ctx = { ...this.ctx, instanceParams: [] };
     for (const unit of e.defs) {
       if (unit.k === 'recursive') {
-        for (const d of unit.decls) {
-          const op = recursivePlaceholder(d, ctx, true);
-          declared.set(d.name, op);
-          scope.define(d.name, { k: 'op', op, prefix: [], local: true }, d.loc);
-        }
+        for (const d of unit.decls) declared.set(d.name, declareRecursive(d, scope, ctx, true));
       } else if (unit.k === 'opDef' || unit.k === 'fcnDef') {
         const inner = new Resolver(ctx);
         inner.at.push(...this.at);
@@ -320,7 +267,9 @@ class Resolver {
   private reference(name: string, entry: Entry, given: readonly Arg[], args: readonly Expr[], s: Scope, loc: Loc): X {
     switch (entry.k) {
       case 'sym':
-        return this.symbol(entry.sym, name, args, s, loc);
+        if (entry.sym.k !== 'var' && entry.sym.arity > 0) return this.callee(entry.sym, name, args, s, loc);
+        if (args.length > 0) throw arityError(name, 0, args.length, loc);
+        return { k: 'ref', sym: entry.sym, loc };
       case 'op': {
         const prefix = prefixOf(entry, given, loc);
         const own = entry.op.params.slice(prefix.length);
@@ -334,14 +283,6 @@ class Resolver {
       case 'instance':
         throw new TlaError('parse', `${name} is a module, not an operator`, loc);
     }
-  }
-
-  private symbol(sym: Extract<Entry, { k: 'sym' }>['sym'], name: string, args: readonly Expr[], s: Scope, loc: Loc): X {
-    if (sym.k === 'var' || sym.arity === 0) {
-      if (args.length > 0) throw arityError(name, 0, args.length, loc);
-      return { k: 'ref', sym, loc };
-    }
-    return this.callee(sym, name, args, s, loc);
   }
 
   private callee(op: Callee, name: string, args: readonly Expr[], s: Scope, loc: Loc): X {
@@ -358,46 +299,35 @@ class Resolver {
 
   private args(name: string, params: readonly { readonly arity: number }[], args: readonly Expr[], s: Scope, loc: Loc): readonly Arg[] {
     if (args.length !== params.length) throw arityError(name, params.length, args.length, loc);
-    return args.map((a, i) => ((params[i]?.arity ?? 0) === 0 ? this.valueArg(a, s) : this.operatorArg(a, params[i]?.arity ?? 0, s)));
+    return args.map((a, i) => this.argument(a, nth(params, i).arity, s));
   }
 
-  private valueArg(a: Expr, s: Scope): X {
-    if (a.k === 'lambda') throw new TlaError('parse', 'Expected an expression, but found an operator', a.loc);
-    return this.expr(a, s);
-  }
-
-  private operatorArg(a: Expr, arity: number, s: Scope): Arg {
+  private argument(a: Expr, arity: number, s: Scope): Arg {
     const { loc } = a;
-    if (a.k === 'lambda') {
-      if (a.params.length !== arity) throw arityError('LAMBDA', arity, a.params.length, loc);
-      const inner = new Scope(s);
-      const params = a.params.map(paramSym);
-      inner.bind(params);
-      const body = this.expr(a.body, inner);
-      return { k: 'opArg', op: lambda(this.ctx.moduleName, params, body, loc), loc };
+    if (arity === 0) {
+      if (a.k === 'lambda') throw new TlaError('parse', 'Expected an expression, but found an operator', loc);
+      return this.expr(a, s);
     }
-    if (a.k === 'id') {
-      const prim = PRIMITIVES.get(a.name);
-      if (prim === arity) return { k: 'opArg', op: primitiveAsOperator(a.name, arity, loc), loc };
-      const entry = s.lookup(a.name);
-      if (entry === undefined) throw unknown(a.name, loc);
-      const op = this.operatorEntry(entry);
-      if (op !== undefined && isOperator(op, arity)) return { k: 'opArg', op, loc };
-      throw new TlaError('parse', `An operator of ${arity} argument${arity === 1 ? '' : 's'} is expected; \`${a.name}' is none`, loc);
-    }
-    const named = a.k === 'path' ? this.operatorOf(a.steps, s) : undefined;
-    if (named !== undefined && isOperator(named, arity)) return { k: 'opArg', op: named, loc };
-    throw new TlaError('parse', `An operator of ${arity} argument${arity === 1 ? '' : 's'} is expected here`, loc);
+    if (a.k === 'lambda' && a.params.length !== arity) throw arityError('LAMBDA', arity, a.params.length, loc);
+    const op = this.operator(a, s);
+    if (op !== undefined && isOperator(op, arity)) return { k: 'opArg', op, loc };
+    if (a.k === 'id' && s.lookup(a.name) === undefined) throw unknown(a.name, loc);
+    const expected = `An operator of ${arity} argument${arity === 1 ? '' : 's'} is expected`;
+    throw new TlaError('parse', a.k === 'id' ? `${expected}; \`${a.name}' is none` : `${expected} here`, loc);
   }
 
-  private operatorEntry(entry: Entry): Callee | undefined {
-    if (entry.k === 'op')
-      return withPrefix(
-        entry.op,
-        entry.prefix.map((sym) => passedOn(sym, sym.loc)),
-      );
-    if (entry.k === 'substOp') return entry.op;
-    return entry.k === 'sym' && entry.sym.k !== 'var' ? entry.sym : undefined;
+  /** The operator that an argument or a substitute stands for, or undefined if it is an expression. */
+  operator(e: Expr, s: Scope): Callee | undefined {
+    if (e.k === 'path') return this.operatorOf(e.steps, s);
+    if (e.k === 'id') {
+      const arity = PRIMITIVES.get(e.name);
+      return arity === undefined ? operatorIn(s.lookup(e.name), e.loc) : primitiveAsOperator(e.name, arity, e.loc);
+    }
+    if (e.k !== 'lambda') return undefined;
+    const inner = new Scope(s);
+    const params = e.params.map(paramSym);
+    inner.bind(params);
+    return lambda(this.ctx.moduleName, params, this.expr(e.body, inner), e.loc);
   }
 
   /** `A!B(x)!C`: walks the name spaces, collecting the instances' arguments. */
@@ -427,18 +357,15 @@ class Resolver {
   }
 
   private subexpression(steps: readonly PathStep[], at: number, s: Scope, loc: Loc): X {
-    const prefix = steps.slice(0, at);
-    const [first] = prefix;
-    const whole = prefix.length === 1 && first !== undefined ? this.name(first.name, first.args, s, loc) : this.path(prefix, s, loc);
+    const first = nth(steps, 0);
+    const whole = at === 1 ? this.name(first.name, first.args, s, loc) : this.path(steps.slice(0, at), s, loc);
     if (whole.k !== 'call' || whole.op.k !== 'op') throw unsupportedName(nameOf(steps), loc);
-    const { op, args } = selected(whole.op, steps.slice(at), nameOf(steps), (arg, { arity }) =>
-      arity === 0 ? this.valueArg(arg, s) : this.operatorArg(arg, arity, s),
-    );
+    const { op, args } = selected(whole.op, steps.slice(at), nameOf(steps), (arg, { arity }) => this.argument(arg, arity, s));
     return { ...whole, op, args: [...whole.args, ...args] };
   }
 
   /** `I!Op`, and `Op!@!2`: the operator that a path without arguments names; undefined where it is an expression. */
-  operatorOf(steps: readonly PathStep[], s: Scope): Callee | undefined {
+  private operatorOf(steps: readonly PathStep[], s: Scope): Callee | undefined {
     const at = this.selectorsOf(steps, s);
     const { entry, given } = this.walk(steps.slice(0, at), s);
     if (entry.k !== 'op' || steps.slice(at - 1).some((step) => step.args.length > 0)) return undefined;

@@ -1,5 +1,5 @@
 /** Edits the resolved form of a specification. Definitions that lead to an edit are copied, so the original stays as it was. */
-import { type Arg, type Binder, type Callee, calledBy, forEachChild, type OpSym, type OwnAction, type X } from './ir.ts';
+import { type Arg, type Binder, type Callee, calledBy, type OpSym, type OwnAction, type X, subexpressionsOf } from './ir.ts';
 
 /** Returns the replacement of an expression, or undefined to keep it. */
 export type Edit = (x: X) => X | undefined;
@@ -60,13 +60,8 @@ export class Rewriter {
       seen.add(op);
       return this.affected.get(op) ?? containsEdit(op.body);
     };
-    const containsEdit = (x: X): boolean => {
-      let found = this.edit(x) !== undefined || calledBy(x).some(leadsToEdit);
-      forEachChild(x, (part) => {
-        found ||= containsEdit(part);
-      });
-      return found;
-    };
+    const containsEdit = (x: X): boolean =>
+      this.edit(x) !== undefined || calledBy(x).some(leadsToEdit) || subexpressionsOf(x).some(containsEdit);
     const result = leadsToEdit(root);
     for (const op of result ? [root] : seen) this.affected.set(op, result);
     return result;

@@ -4,34 +4,16 @@ import { NATIVE_MODULES, type NativeModule } from '../modules/index.ts';
 import type { Param } from '../syntax/ast.ts';
 import { type Arg, type Callee, type ConstSym, definition, type OpSym, type ParamSym, passedOn, type VarSym, type X } from './ir.ts';
 import { isSameDefinition, written } from './origins.ts';
+import { operatorOfSymbol } from '../syntax/operators.ts';
+
+const OF_LOGIC = ['/\\', '\\/', '=>', '<=>', '~', '=', '/='];
+const OF_SETS = ['\\in', '\\notin', '\\subseteq', '\\cup', '\\cap', '\\', 'SUBSET', 'UNION', 'DOMAIN'];
+const OF_TIME = ["'", 'UNCHANGED', 'ENABLED', '\\cdot', '[]', '<>', '~>', '-+->'];
 
 /** Operators of the language itself, with their arities (`/\` and `\/` lists take any number). */
-export const PRIMITIVES: ReadonlyMap<string, number> = new Map([
-  ['/\\', 2],
-  ['\\/', 2],
-  ['=>', 2],
-  ['<=>', 2],
-  ['~', 1],
-  ['=', 2],
-  ['/=', 2],
-  ['\\in', 2],
-  ['\\notin', 2],
-  ['\\subseteq', 2],
-  ['\\cup', 2],
-  ['\\cap', 2],
-  ['\\', 2],
-  ['SUBSET', 1],
-  ['UNION', 1],
-  ['DOMAIN', 1],
-  ["'", 1],
-  ['UNCHANGED', 1],
-  ['ENABLED', 1],
-  ['[]', 1],
-  ['<>', 1],
-  ['~>', 2],
-  ['-+->', 2],
-  ['\\cdot', 2],
-]);
+export const PRIMITIVES: ReadonlyMap<string, number> = new Map(
+  [...OF_LOGIC, ...OF_SETS, ...OF_TIME].map((symbol) => [symbol, operatorOfSymbol.get(symbol)?.fixity === 'infix' ? 2 : 1]),
+);
 
 /** A parameter symbol of a declaration. */
 export function paramSym(p: Param): ParamSym {
@@ -43,10 +25,12 @@ interface Within {
   readonly instanceParams: readonly ParamSym[];
 }
 
-/** Makes the placeholder for a `RECURSIVE Op(_)` declaration. */
-export function recursivePlaceholder(p: Param, ctx: Within, captures: boolean): OpSym {
+/** Binds and returns the placeholder for a `RECURSIVE Op(_)` declaration. */
+export function declareRecursive(p: Param, scope: Scope, ctx: Within, isInLet: boolean): OpSym {
   const own = Array.from({ length: p.arity }, (_, i): ParamSym => ({ k: 'param', name: `_${i + 1}`, arity: 0, loc: p.loc }));
-  return { ...definitionIn(ctx, p.name, own, p.loc), recursive: true, captures };
+  const op = { ...definitionIn(ctx, p.name, own, p.loc), recursive: true, captures: isInLet };
+  scope.define(p.name, { k: 'op', op, prefix: ctx.instanceParams, local: isInLet }, p.loc);
+  return op;
 }
 
 /** A definition of the module that is being resolved. It has no body yet. */
@@ -186,11 +170,7 @@ export class Scope {
   }
 
   lookup(name: string): Entry | undefined {
-    for (let s: Scope | undefined = this; s !== undefined; s = s.outer) {
-      const e = s.names.get(name);
-      if (e !== undefined) return e;
-    }
-    return undefined;
+    return this.names.get(name) ?? this.outer?.lookup(name);
   }
 
   /** Reports an error after which resolution can continue. */
@@ -208,11 +188,8 @@ export class Scope {
 
   /** The entry that prevents a redefinition of this name, if any. */
   private taken(name: string): Entry | undefined {
-    for (let s: Scope | undefined = this; s !== undefined; s = s.outer) {
-      const e = s.names.get(name);
-      if (e !== undefined && !isLent(e)) return e;
-    }
-    return undefined;
+    const entry = this.names.get(name);
+    return entry === undefined || isLent(entry) ? this.outer?.taken(name) : entry;
   }
 
   /** Whether a constant or variable is already declared, here or in an extended module. As in SANY, the first declaration counts. */
@@ -280,6 +257,15 @@ function placeOf(e: Entry): Loc | undefined {
   if (e.k === 'op') return e.op.native === undefined ? e.op.loc : undefined;
   if (e.k === 'sym') return e.sym.loc;
   return undefined;
+}
+
+/** The operator that a name stands for, if it takes arguments. */
+export function operatorIn(entry: Entry | undefined, loc: Loc): Callee | undefined {
+  if (entry?.k === 'substOp') return entry.op;
+  if (entry?.k === 'sym') return entry.sym.k !== 'var' && entry.sym.arity > 0 ? entry.sym : undefined;
+  if (entry?.k !== 'op' || entry.op.params.length === entry.prefix.length) return undefined;
+  const prefix = entry.prefix.map((sym) => passedOn(sym, loc));
+  return withPrefix(entry.op, prefix);
 }
 
 /** Fills in the instance's arguments for an operator of a parameterized instance, so that the operator can be passed as an argument. */

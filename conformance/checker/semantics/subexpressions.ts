@@ -5,7 +5,7 @@
 import { TlaError } from '../common/errors.ts';
 import type { Expr, PathStep } from '../syntax/ast.ts';
 import { asWritten } from './chains.ts';
-import { type Arg, type Binder, forEachChild, type OpSym, type ParamSym, type X, type XOf } from './ir.ts';
+import { type Arg, type Binder, forEachChild, type OpSym, type ParamSym, type X, type XOf, subexpressionsOf } from './ir.ts';
 import { arityError } from './scope.ts';
 
 /** The label of an expression. */
@@ -118,35 +118,17 @@ function armsOf({ arms, other, loc }: XOf<'case'>): readonly X[] {
 /** The operands of an expression, in the order of their selectors. The operands of a binder are its sets. */
 function operands(x: X): readonly X[] {
   switch (x.k) {
-    case 'prim':
-      return x.args;
     case 'call':
       return x.args.every((a) => a.k !== 'opArg') ? x.args : [];
-    case 'if':
-      return [x.cond, x.then, x.else];
     case 'let':
       return [x.body];
-    case 'tuple':
-    case 'times':
-    case 'setEnum':
-      return x.items;
-    case 'record':
-    case 'recordSet':
-      return x.fields.map(({ value }) => value);
     case 'dot':
       return [x.rec, { k: 'str', value: x.field, loc: x.loc }];
     case 'except':
       // The new values cannot be selected, because they may use @.
       return [x.fn];
-    case 'boxAction':
-    case 'angleAction':
-      return [x.action, x.sub];
     case 'fairness':
       return [x.sub, x.action];
-    case 'fcnApply':
-      return [x.fn, x.arg];
-    case 'fcnSet':
-      return [x.from, x.to];
     case 'choose':
       return x.set === undefined ? [] : [x.set];
     case 'setFilter':
@@ -155,8 +137,11 @@ function operands(x: X): readonly X[] {
     case 'quant':
       // `x, y \in S` is one operand.
       return [...new Set(bindersOf(x).map((b) => b.set))];
-    default:
+    case 'case':
+    case 'unboundedQuant':
       return [];
+    default:
+      return subexpressionsOf(x);
   }
 }
 

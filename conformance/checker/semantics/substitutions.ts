@@ -1,9 +1,9 @@
 /** The substitutions of an INSTANCE, whether they follow WITH or are implicit. */
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { Expr, InstanceOf } from '../syntax/ast.ts';
-import { type Callee, type ConstSym, freeIn, type ParamSym, passedOn, type VarSym, withDefinitions, type X } from './ir.ts';
-import { type ResolveContext, resolveExpr, resolveOperator } from './resolve.ts';
-import { arityOf, type Entry, isOperator, lambda, nothing, PRIMITIVES, paramSym, primitiveAsOperator, Scope, withPrefix } from './scope.ts';
+import { type ConstSym, freeIn, type ParamSym, passedOn, type VarSym, withDefinitions, type X } from './ir.ts';
+import { type ResolveContext, Resolver } from './resolve.ts';
+import { arityOf, type Entry, isOperator, lambda, nothing, paramSym, Scope, operatorIn } from './scope.ts';
 
 export class Substitutions {
   /** The declared names of the instantiated module that were read so far, with what replaces them. */
@@ -19,7 +19,7 @@ export class Substitutions {
     this.scope = scope;
     for (const { name, value, loc } of instance.substitutions) {
       if (this.given.has(name)) this.refuse(`${name} is substituted twice`, loc);
-      else this.given.set(name, { entry: resolveSubstitute(value, scope, ctx), loc });
+      else this.given.set(name, { entry: resolveSubstitute(value, scope, new Resolver(ctx)), loc });
     }
   }
 
@@ -89,15 +89,6 @@ function placeholder(sym: ConstSym | VarSym, loc: Loc): Entry {
   return sym.k === 'const' && sym.arity > 0 ? { k: 'substOp', op: sym, local: false } : { k: 'subst', value: nothing(loc), local: false };
 }
 
-/** The operator that a name stands for, if it takes arguments. */
-function operatorIn(entry: Entry | undefined, loc: Loc): Callee | undefined {
-  if (entry?.k === 'substOp') return entry.op;
-  if (entry?.k === 'sym') return entry.sym.k !== 'var' && entry.sym.arity > 0 ? entry.sym : undefined;
-  if (entry?.k !== 'op' || entry.op.params.length === entry.prefix.length) return undefined;
-  const prefix = entry.prefix.map((sym) => passedOn(sym, loc));
-  return withPrefix(entry.op, prefix);
-}
-
 function asSubstitution(entry: Entry, loc: Loc): Entry {
   const op = operatorIn(entry, loc);
   if (op !== undefined) return { k: 'substOp', op, local: false };
@@ -107,21 +98,7 @@ function asSubstitution(entry: Entry, loc: Loc): Entry {
   return { k: 'subst', value: { k: 'call', op: entry.op, args, loc }, local: false };
 }
 
-function resolveSubstitute(value: Expr, scope: Scope, ctx: ResolveContext): Entry {
-  const op = operatorOf(value, scope, ctx);
-  return op === undefined ? { k: 'subst', value: resolveExpr(value, scope, ctx), local: true } : { k: 'substOp', op, local: true };
-}
-
-function operatorOf(value: Expr, scope: Scope, ctx: ResolveContext): Callee | undefined {
-  const { loc } = value;
-  if (value.k === 'path') return resolveOperator(value.steps, scope, ctx);
-  if (value.k === 'id') {
-    const arity = PRIMITIVES.get(value.name);
-    return arity === undefined ? operatorIn(scope.lookup(value.name), loc) : primitiveAsOperator(value.name, arity, loc);
-  }
-  if (value.k !== 'lambda') return undefined;
-  const inner = new Scope(scope);
-  const params: readonly ParamSym[] = value.params.map(paramSym);
-  inner.bind(params);
-  return lambda(ctx.moduleName, params, resolveExpr(value.body, inner, ctx), loc);
+function resolveSubstitute(value: Expr, scope: Scope, resolver: Resolver): Entry {
+  const op = resolver.operator(value, scope);
+  return op === undefined ? { k: 'subst', value: resolver.expr(value, scope), local: true } : { k: 'substOp', op, local: true };
 }

@@ -1,17 +1,20 @@
 /** The abstract syntax of TLA+ modules, from `parseModule`. Names are not resolved yet, operators keep their symbols, and every node has a location. */
-import type { Loc } from '../common/errors.ts';
+import type { Loc, Source } from '../common/errors.ts';
+
+export interface PlacedName {
+  readonly name: string;
+  readonly loc: Loc;
+}
 
 /** A declared parameter: `arity` 0 is an ordinary one, `Op(_, _)` has arity 2. */
-export interface Param {
-  readonly name: string;
+export interface Param extends PlacedName {
   readonly arity: number;
-  readonly loc: Loc;
 }
 
 /** The variables that a quantifier binds: one name, or the names of a tuple pattern `<<x, y>>`. */
 export type Pattern =
   | { readonly k: 'name'; readonly name: string; readonly loc: Loc }
-  | { readonly k: 'tuplePattern'; readonly names: readonly { readonly name: string; readonly loc: Loc }[]; readonly loc: Loc };
+  | { readonly k: 'tuplePattern'; readonly names: readonly PlacedName[]; readonly loc: Loc };
 
 /** `x, y \in S` is two bounds with the same `set` node; `<<x, y>> \in S` is one with a tuple pattern. */
 export interface Bound {
@@ -65,12 +68,7 @@ export type Expr = { readonly loc: Loc } & (
       readonly updates: readonly { readonly path: readonly Selector[]; readonly value: Expr; readonly loc: Loc }[];
     }
   | { readonly k: 'quant'; readonly q: 'A' | 'E'; readonly bounds: readonly Bound[]; readonly body: Expr }
-  | {
-      readonly k: 'unboundedQuant';
-      readonly q: 'A' | 'E' | 'AA' | 'EE';
-      readonly names: readonly { readonly name: string; readonly loc: Loc }[];
-      readonly body: Expr;
-    }
+  | { readonly k: 'unboundedQuant'; readonly q: 'A' | 'E' | 'AA' | 'EE'; readonly names: readonly PlacedName[]; readonly body: Expr }
   | { readonly k: 'choose'; readonly pattern: Pattern; readonly set: Expr | undefined; readonly body: Expr }
   | { readonly k: 'if'; readonly cond: Expr; readonly then: Expr; readonly else: Expr }
   | { readonly k: 'case'; readonly arms: readonly { readonly guard: Expr; readonly value: Expr }[]; readonly other: Expr | undefined }
@@ -99,35 +97,21 @@ export interface InstanceOf {
   readonly loc: Loc;
 }
 
+/** The fields that all definitions share. */
+export interface Head {
+  readonly local: boolean;
+  readonly name: string;
+  readonly nameLoc: Loc;
+}
+
 /** The units of a module, and of LET (where only recursive, opDef, fcnDef and moduleDef occur). Proofs are skipped. */
 export type Unit = { readonly loc: Loc } & (
   | { readonly k: 'constants'; readonly decls: readonly Param[] }
-  | { readonly k: 'variables'; readonly decls: readonly { readonly name: string; readonly loc: Loc }[] }
+  | { readonly k: 'variables'; readonly decls: readonly PlacedName[] }
   | { readonly k: 'recursive'; readonly decls: readonly Param[] }
-  | {
-      readonly k: 'opDef';
-      readonly local: boolean;
-      readonly name: string;
-      readonly nameLoc: Loc;
-      readonly params: readonly Param[];
-      readonly body: Expr;
-    } // infix definitions too: `a (+) b == e` has name "(+)"
-  | {
-      readonly k: 'fcnDef';
-      readonly local: boolean;
-      readonly name: string;
-      readonly nameLoc: Loc;
-      readonly bounds: readonly Bound[];
-      readonly body: Expr;
-    } // f[x \in S] == e
-  | {
-      readonly k: 'moduleDef';
-      readonly local: boolean;
-      readonly name: string;
-      readonly nameLoc: Loc;
-      readonly params: readonly Param[];
-      readonly instance: InstanceOf;
-    } // I(x) == INSTANCE M WITH ...
+  | (Head & { readonly k: 'opDef'; readonly params: readonly Param[]; readonly body: Expr }) // also `a (+) b == e`, named "(+)"
+  | (Head & { readonly k: 'fcnDef'; readonly bounds: readonly Bound[]; readonly body: Expr }) // f[x \in S] == e
+  | (Head & { readonly k: 'moduleDef'; readonly params: readonly Param[]; readonly instance: InstanceOf }) // I(x) == INSTANCE M WITH ...
   | { readonly k: 'instance'; readonly local: boolean; readonly instance: InstanceOf } // INSTANCE M WITH ...
   | { readonly k: 'assume'; readonly name: string | undefined; readonly body: Expr | undefined } // body undefined: ASSUME ... PROVE
   | { readonly k: 'theorem'; readonly name: string | undefined; readonly body: Expr | undefined }
@@ -136,16 +120,15 @@ export type Unit = { readonly loc: Loc } & (
 
 export interface Module {
   readonly name: string;
-  readonly extends: readonly { readonly name: string; readonly loc: Loc }[];
+  readonly extends: readonly PlacedName[];
   readonly units: readonly Unit[];
-  readonly source: Source_;
+  readonly source: Source;
   readonly loc: Loc;
 }
-type Source_ = Loc['source'];
 
 /** A parsed TLC configuration file. Every entry keeps its location for error messages. */
 export interface Config {
-  readonly source: Source_;
+  readonly source: Source;
   readonly specification: CfgName | undefined;
   readonly init: CfgName | undefined;
   readonly next: CfgName | undefined;
@@ -172,10 +155,7 @@ export interface Config {
   readonly replacements: readonly { readonly name: string; readonly module: string | undefined; readonly by: string; readonly loc: Loc }[];
 }
 
-export interface CfgName {
-  readonly name: string;
-  readonly loc: Loc;
-}
+export type CfgName = PlacedName;
 
 /** A value in a `.cfg` file. An identifier is a model value. */
 export type CfgValue =

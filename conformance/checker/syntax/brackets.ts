@@ -5,7 +5,7 @@ import { close, commaList, expect, fail, isToken, lastTaken, placeFrom, type Rea
 import type { Token } from './tokens.ts';
 
 /** `{}`, `{a, b}`, `{x \in S : P}`, `{e : x \in S}` */
-export function readBrace(r: Reader, open: Token): Expr {
+function readBrace(r: Reader, open: Token): Expr {
   if (takes(r, '}')) return { k: 'setEnum', items: [], loc: placeFrom(r, open) };
   const start = tokenAt(r);
   const first = r.expr(r);
@@ -28,7 +28,7 @@ export function readBrace(r: Reader, open: Token): Expr {
 }
 
 /** `<<>>`, `<<a, b>>`, `<<A>>_v` */
-export function readTuple(r: Reader, open: Token): Expr {
+function readTuple(r: Reader, open: Token): Expr {
   if (takes(r, '>>')) return { k: 'tuple', items: [], loc: placeFrom(r, open) };
   const items = commaList(r, r.expr);
   const [action] = items;
@@ -39,7 +39,7 @@ export function readTuple(r: Reader, open: Token): Expr {
 }
 
 /** `[x \in S |-> e]`, `[S -> T]`, `[a |-> 1]`, `[a : S]`, `[f EXCEPT ![1] = 2]`, `[A]_v` */
-export function readBracket(r: Reader, open: Token): Expr {
+function readBracket(r: Reader, open: Token): Expr {
   const start = tokenAt(r);
   const next = tokenAt(r, 1);
   if (start.kind === 'word') {
@@ -118,14 +118,14 @@ function readSelector(r: Reader): Selector {
   return { k: 'index', args, loc: placeFrom(r, first) };
 }
 
-const brackets: ReadonlyMap<string, (r: Reader, open: Token) => Expr> = new Map([
+export const BRACKETS: ReadonlyMap<string, (r: Reader, open: Token) => Expr> = new Map([
   ['(', readParentheses],
   ['[', readBracket],
   ['{', readBrace],
   ['<<', readTuple],
 ]);
 
-export function readParentheses(r: Reader, open: Token): Expr {
+function readParentheses(r: Reader, open: Token): Expr {
   const inner = r.expr(r);
   close(r, open, ')');
   return inner;
@@ -138,7 +138,7 @@ function readSubscript(r: Reader): Expr {
 
 function readBracketed(r: Reader): Expr | undefined {
   const open = tokenAt(r);
-  const read = open.kind === 'symbol' && open.column > r.bullet ? brackets.get(open.text) : undefined;
+  const read = open.kind === 'symbol' && open.column > r.bullet ? BRACKETS.get(open.text) : undefined;
   if (read === undefined) return undefined;
   r.at++;
   return read(r, open);

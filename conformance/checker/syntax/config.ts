@@ -2,7 +2,8 @@
 import { type Loc, type Source, TlaError } from '../common/errors.ts';
 import type { CfgName, CfgValue, Config } from './ast.ts';
 import { canonicalSymbol } from './operators.ts';
-import { endOfComment, refuseInvalidBytes } from './tokens.ts';
+import { endOfComment, refuseInvalidBytes, lengthOf } from './tokens.ts';
+import { nth } from '../common/cast.ts';
 
 // The tokens are those of TLA+: TLC uses the same lexer for both.
 
@@ -64,52 +65,35 @@ export function cfgTokens(source: Source): readonly CfgToken[] {
 
 function lexemeAt(text: string, at: number): { readonly kind: CfgToken['kind'] | 'blank'; readonly text: string } | undefined {
   for (const [kind, pattern] of lexemes) {
-    pattern.lastIndex = at;
-    const found = pattern.exec(text)?.[0];
-    if (found !== undefined) return { kind, text: found };
+    const length = lengthOf(pattern, text, at);
+    if (length !== undefined) return { kind, text: text.slice(at, at + length) };
   }
   return undefined;
 }
 
-type Single = 'init' | 'next' | 'specification' | 'view' | 'alias' | 'symmetry' | 'periodic' | 'reward';
-type List = 'invariants' | 'properties' | 'constraints' | 'actionConstraints' | 'postconditions' | 'possible';
-
-/** Sections that name one definition. */
-const singles: ReadonlyMap<string, Single> = new Map([
-  ['INIT', 'init'],
-  ['NEXT', 'next'],
-  ['SPECIFICATION', 'specification'],
-  ['VIEW', 'view'],
-  ['ALIAS', 'alias'],
-  ['SYMMETRY', 'symmetry'],
-  ['_PERIODIC', 'periodic'],
-  // The reward for TLC's reinforcement-learning simulation, which Lockstep does not offer.
-  ['_RL_REWARD', 'reward'],
-]);
+/** Sections that name one definition. `_RL_REWARD` is for TLC's reinforcement-learning simulation, which Lockstep does not offer. */
+const singles: ReadonlySet<string> = new Set(['INIT', 'NEXT', 'SPECIFICATION', 'VIEW', 'ALIAS', 'SYMMETRY', '_PERIODIC', '_RL_REWARD']);
 
 /** Sections that name any number of definitions, and may occur again. */
-const lists: ReadonlyMap<string, List> = new Map([
-  ['INVARIANT', 'invariants'],
-  ['INVARIANTS', 'invariants'],
-  ['PROPERTY', 'properties'],
-  ['PROPERTIES', 'properties'],
-  ['CONSTRAINT', 'constraints'],
-  ['CONSTRAINTS', 'constraints'],
-  ['ACTION_CONSTRAINT', 'actionConstraints'],
-  ['ACTION_CONSTRAINTS', 'actionConstraints'],
-  ['POSTCONDITION', 'postconditions'],
-  ['POSTCONDITIONS', 'postconditions'],
-  ['_POSSIBLE', 'possible'],
+const lists: ReadonlySet<string> = new Set(['INVARIANT', 'PROPERTY', 'CONSTRAINT', 'ACTION_CONSTRAINT', 'POSTCONDITION', '_POSSIBLE']);
+
+const singularOf: ReadonlyMap<string, string> = new Map([
+  ['CONSTANTS', 'CONSTANT'],
+  ['INVARIANTS', 'INVARIANT'],
+  ['PROPERTIES', 'PROPERTY'],
+  ['CONSTRAINTS', 'CONSTRAINT'],
+  ['ACTION_CONSTRAINTS', 'ACTION_CONSTRAINT'],
+  ['POSTCONDITIONS', 'POSTCONDITION'],
 ]);
 
-const keywords: ReadonlySet<string> = new Set([...singles.keys(), ...lists.keys(), 'CONSTANT', 'CONSTANTS', 'CHECK_DEADLOCK']);
+const keywords: ReadonlySet<string> = new Set([...singles, ...lists, ...singularOf.keys(), 'CONSTANT', 'CHECK_DEADLOCK']);
 
 /** The tokens, and the sections parsed so far. */
 interface Draft {
   readonly tokens: readonly CfgToken[];
   at: number;
-  readonly single: Map<Single, CfgName>;
-  readonly lists: Map<List, CfgName[]>;
+  /** The names in each section, by its keyword in the singular. */
+  readonly sections: Map<string, CfgName[]>;
   readonly assignments: Config['assignments'][number][];
   readonly replacements: Config['replacements'][number][];
   checkDeadlock: boolean | undefined;
@@ -119,25 +103,24 @@ interface Draft {
 export function parseConfig(file: Source): Config {
   const source = configInModuleFile(file) ?? file;
   const tokens = cfgTokens(source);
-  const draft: Draft = { tokens, at: 0, single: new Map(), lists: new Map(), assignments: [], replacements: [], checkDeadlock: undefined };
+  const draft: Draft = { tokens, at: 0, sections: new Map(), assignments: [], replacements: [], checkDeadlock: undefined };
   while (peek(draft).kind !== 'end') readSection(draft);
-  const list = (name: List): readonly CfgName[] => draft.lists.get(name) ?? [];
-  const optional = (name: Single): readonly CfgName[] => [draft.single.get(name)].filter((n) => n !== undefined);
+  const names = (keyword: string): readonly CfgName[] => draft.sections.get(keyword) ?? [];
   return {
     source,
-    specification: draft.single.get('specification'),
-    init: draft.single.get('init'),
-    next: draft.single.get('next'),
-    invariants: list('invariants'),
-    properties: list('properties'),
-    constraints: list('constraints'),
-    actionConstraints: list('actionConstraints'),
-    symmetry: optional('symmetry'),
-    view: draft.single.get('view'),
-    alias: draft.single.get('alias'),
-    postconditions: list('postconditions'),
-    possible: list('possible'),
-    periodic: optional('periodic'),
+    specification: names('SPECIFICATION')[0],
+    init: names('INIT')[0],
+    next: names('NEXT')[0],
+    invariants: names('INVARIANT'),
+    properties: names('PROPERTY'),
+    constraints: names('CONSTRAINT'),
+    actionConstraints: names('ACTION_CONSTRAINT'),
+    symmetry: names('SYMMETRY'),
+    view: names('VIEW')[0],
+    alias: names('ALIAS')[0],
+    postconditions: names('POSTCONDITION'),
+    possible: names('_POSSIBLE'),
+    periodic: names('_PERIODIC'),
     checkDeadlock: draft.checkDeadlock,
     assignments: draft.assignments,
     replacements: draft.replacements,
@@ -149,10 +132,7 @@ function fail(loc: Loc, message: string): never {
 }
 
 function peek(draft: Draft): CfgToken {
-  return (
-    draft.tokens[Math.min(draft.at, draft.tokens.length - 1)] ??
-    fail({ source: { path: '', text: '' }, line: 1, col: 1, endLine: 1, endCol: 1 }, 'no token')
-  );
+  return nth(draft.tokens, Math.min(draft.at, draft.tokens.length - 1));
 }
 
 function take(draft: Draft): CfgToken {
@@ -183,11 +163,10 @@ function atKeyword(draft: Draft): boolean {
 
 function readSection(draft: Draft): void {
   const keyword = take(draft);
-  const list = lists.get(keyword.text);
-  const one = singles.get(keyword.text);
-  if (list !== undefined) readList(draft, list, keyword);
-  else if (one !== undefined) readSingle(draft, one, keyword);
-  else if (keyword.text === 'CONSTANT' || keyword.text === 'CONSTANTS') while (!atKeyword(draft)) readConstant(draft);
+  const section = singularOf.get(keyword.text) ?? keyword.text;
+  if (lists.has(section)) readList(draft, section, keyword);
+  else if (singles.has(section)) readSingle(draft, keyword);
+  else if (section === 'CONSTANT') while (!atKeyword(draft)) readConstant(draft);
   else if (keyword.text === 'CHECK_DEADLOCK') readCheckDeadlock(draft, keyword);
   else fail(keyword.loc, `a keyword such as CONSTANTS or INVARIANT is expected here, not ${shown(keyword)}`);
 }
@@ -198,15 +177,15 @@ function readName(draft: Draft, what: string): CfgName {
   return { name: definedName(token) ?? token.text, loc: token.loc };
 }
 
-function readSingle(draft: Draft, section: Single, keyword: CfgToken): void {
+function readSingle(draft: Draft, keyword: CfgToken): void {
   const name = readName(draft, `a name after ${keyword.text}`);
-  if (draft.single.has(section)) fail(keyword.loc, `${keyword.text} is given twice`);
-  draft.single.set(section, name);
+  if (draft.sections.has(keyword.text)) fail(keyword.loc, `${keyword.text} is given twice`);
+  draft.sections.set(keyword.text, [name]);
 }
 
-function readList(draft: Draft, section: List, keyword: CfgToken): void {
-  const names = draft.lists.get(section) ?? [];
-  draft.lists.set(section, names);
+function readList(draft: Draft, section: string, keyword: CfgToken): void {
+  const names = draft.sections.get(section) ?? [];
+  draft.sections.set(section, names);
   while (!atKeyword(draft)) names.push(readName(draft, `a name or the next keyword after ${keyword.text}`));
 }
 

@@ -1,19 +1,8 @@
 /** Expressions: literals, other operands by the token that they begin with, and the operators between them. */
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { Expr, ExprOf, Unit } from './ast.ts';
-import { readBrace, readBracket, readFairness, readParentheses, readTuple } from './brackets.ts';
-import {
-  afterNames,
-  boundsWith,
-  isName,
-  isOperator,
-  readBounds,
-  readNamed,
-  readPattern,
-  readPlacedName,
-  readSymbolCall,
-  takeWord,
-} from './names.ts';
+import { readFairness, BRACKETS } from './brackets.ts';
+import { afterNames, isName, isOperator, readBounds, readNamed, readPattern, readPlacedName, readSymbolCall, takeWord } from './names.ts';
 import { type Operator, operatorOfSymbol } from './operators.ts';
 import {
   afterBrackets,
@@ -31,35 +20,19 @@ import {
   tokenAt,
   written,
 } from './reader.ts';
-import type { Token } from './tokens.ts';
-
-const radixOf: ReadonlyMap<string, string> = new Map([
-  ['b', '0b'],
-  ['o', '0o'],
-  ['h', '0x'],
-]);
+import { type Token, ESCAPES } from './tokens.ts';
 
 /** `12`, `\b101`, `\o17`, `\hFF` */
 export function valueOfNumber(text: string): bigint {
-  const radix = text.startsWith('\\') ? radixOf.get(text.charAt(1).toLowerCase()) : undefined;
-  return BigInt(radix === undefined ? text : radix + text.slice(2));
+  return BigInt(text.replace(/^\\h/i, '0x').replace(/^\\/, '0'));
 }
-
-const escapes: ReadonlyMap<string, string> = new Map([
-  ['n', '\n'],
-  ['t', '\t'],
-  ['r', '\r'],
-  ['f', '\f'],
-  ['"', '"'],
-  ['\\', '\\'],
-]);
 
 /** The value of a string: the quotes taken off, the escapes decoded. */
 function valueOfString(r: Reader, token: Token): string {
   return written(r, token)
     .slice(1, -1)
     .replace(/\\(.)/gsu, (sequence, letter: string, offset: number) => {
-      const decoded = escapes.get(letter);
+      const decoded = ESCAPES[letter];
       if (decoded !== undefined) return decoded;
       const place = { ...spanOf(r, token, token), col: token.col + 1 + offset, endCol: token.col + 1 + offset + sequence.length };
       throw new TlaError('parse', `${sequence} is not an escape of TLA+ strings; \\\\ \\" \\n \\t \\r \\f are`, place);
@@ -89,24 +62,6 @@ interface Chain {
   readonly products: Set<Expr>;
 }
 
-function newChain(): Chain {
-  return { operands: [], operators: [], products: new Set() };
-}
-
-/** @param follows whether it directly follows another operator */
-function pushPrefix(r: Reader, chain: Chain, right: Pending, follows: boolean): void {
-  const left = chain.operators.at(-1);
-  // `a * -b`: a minus sign right after an operator that binds tighter is a conflict, too.
-  if (follows && left !== undefined && right.op.symbol === '-.' && left.op.low > right.op.high) conflict(r, left, right);
-  chain.operators.push(right);
-}
-
-/** Reduces the tighter operators on the left, and pushes an infix operator. */
-function pushInfix(r: Reader, chain: Chain, right: Pending): void {
-  settle(r, chain, right);
-  chain.operators.push(right);
-}
-
 /** A postfix operator is applied at once. */
 function applyPostfix(r: Reader, chain: Chain, right: Pending): void {
   settle(r, chain, right);
@@ -116,12 +71,7 @@ function applyPostfix(r: Reader, chain: Chain, right: Pending): void {
   chain.operands.push({ expr: { k: 'apply', name: right.op.symbol, args: [expr], loc }, first, last: token });
 }
 
-/** Puts the whole chain together. */
-function finish(r: Reader, chain: Chain): Expr {
-  while (chain.operators.length > 0) reduce(r, chain);
-  return popOperand(chain).expr;
-}
-
+/** Reduces the operators on the left that bind tighter. */
 function settle(r: Reader, chain: Chain, right: Pending): void {
   for (let left = chain.operators.at(-1); left !== undefined && !shifts(r, left, right); left = chain.operators.at(-1)) reduce(r, chain);
 }
@@ -178,7 +128,7 @@ function product(chain: Chain, left: Expr, right: Expr, loc: Loc): Expr {
 
 /** Reads the longest possible expression. */
 export function readExpr(r: Reader): Expr {
-  const chain = newChain();
+  const chain: Chain = { operands: [], operators: [], products: new Set() };
   for (;;) {
     readPrefixes(r, chain);
     const first = tokenAt(r);
@@ -186,21 +136,27 @@ export function readExpr(r: Reader): Expr {
     readSuffixes(r, chain);
     const token = tokenAt(r);
     const op = token.kind === 'symbol' && token.column > r.bullet ? operatorOfSymbol.get(token.text) : undefined;
-    if (op?.fixity !== 'infix') return finish(r, chain);
+    if (op?.fixity !== 'infix') break;
     r.at++;
-    pushInfix(r, chain, { op, token });
+    settle(r, chain, { op, token });
+    chain.operators.push({ op, token });
   }
+  while (chain.operators.length > 0) reduce(r, chain);
+  return popOperand(chain).expr;
 }
 
 function readPrefixes(r: Reader, chain: Chain): void {
-  for (let follows = chain.operators.length > 0; ; follows = true) {
+  for (;;) {
     const token = tokenAt(r);
     if (token.column <= r.bullet || !isOperator(token)) return;
     const op = operatorOfSymbol.get(token.text === '-' ? '-.' : token.text);
     // `-(a, b)` is a call, as `+(a, b)` is.
     if (op?.fixity !== 'prefix' || (token.text === '-' && isCallOfTwo(r))) return;
     r.at++;
-    pushPrefix(r, chain, { op, token }, follows);
+    const left = chain.operators.at(-1);
+    // `a * -b`: a minus sign right after an operator that binds tighter is a conflict, too.
+    if (left !== undefined && op.symbol === '-.' && left.op.low > op.high) conflict(r, left, { op, token });
+    chain.operators.push({ op, token });
   }
 }
 
@@ -226,8 +182,7 @@ function readSuffixes(r: Reader, chain: Chain): void {
       continue;
     }
     if (token.text !== '[' && token.text !== '.') return;
-    const operand = chain.operands.pop();
-    if (operand === undefined) return;
+    const operand = popOperand(chain);
     r.at++;
     chain.operands.push({ expr: readPart(r, operand.expr, operand.first, token), first: operand.first, last: lastTaken(r) });
   }
@@ -248,10 +203,7 @@ type Opening = (r: Reader, first: Token) => Expr;
 
 /** The parsers of operands, by their first token, which is already consumed. */
 const openings: ReadonlyMap<string, Opening> = new Map<string, Opening>([
-  ['(', readParentheses],
-  ['[', readBracket],
-  ['{', readBrace],
-  ['<<', readTuple],
+  ...BRACKETS,
   ['@', (r, first) => ({ k: 'at', loc: placeFrom(r, first) })],
   ['\\A', (r, first) => readQuantifier(r, first, 'A')],
   ['\\E', (r, first) => readQuantifier(r, first, 'E')],
@@ -326,7 +278,7 @@ function readUnbounded(r: Reader, first: Token, q: ExprOf<'unboundedQuant'>['q']
 
 function readChoose(r: Reader, first: Token): Expr {
   const pattern = readPattern(r);
-  const set = sees(r, '\\in') ? boundsWith(r, [pattern])[0]?.set : undefined;
+  const set = takes(r, '\\in') ? readExpr(r) : undefined;
   expect(r, ':');
   return { k: 'choose', pattern, set, body: readExpr(r), loc: placeFrom(r, first) };
 }

@@ -130,11 +130,7 @@ export function readBounds(r: Reader): Bound[] {
 }
 
 function readGroup(r: Reader): readonly Bound[] {
-  return boundsWith(r, sees(r, '<<') ? [readPattern(r)] : commaList(r, readSingle));
-}
-
-/** Reads the `\in S` that follows a list of patterns. */
-export function boundsWith(r: Reader, patterns: readonly Pattern[]): readonly Bound[] {
+  const patterns = sees(r, '<<') ? [readPattern(r)] : commaList(r, readSingle);
   expect(r, '\\in');
   const set = r.expr(r);
   return patterns.map((pattern) => ({ pattern, set }));

@@ -70,9 +70,8 @@ export function expect(r: Reader, text: string, why = ''): Token {
 }
 
 /** Consumes the closing bracket for `open`. */
-export function close(r: Reader, open: Token, ...closers: readonly [string, ...string[]]): string {
-  const found = closers.find((text) => takes(r, text));
-  return found ?? fail(r, `${closers[0]} for the ${written(r, open)} in line ${open.line}`);
+export function close(r: Reader, open: Token, closer: string): void {
+  if (!takes(r, closer)) fail(r, `${closer} for the ${written(r, open)} in line ${open.line}`);
 }
 
 /** Reads a comma-separated list. */

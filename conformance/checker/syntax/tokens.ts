@@ -33,9 +33,23 @@ interface Lexer {
 
 const tabSize = 8;
 const header = /-{4,} *MODULE/g;
-const step = /<(?:\d+|\+|\*)>\w*\.*/y;
-const number = /\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9a-fA-F]+/y;
 const string = /"(?:[^"\\\n]|\\.)*"/y;
+
+/** The characters that follow a backslash in a string, and their meanings. */
+export const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', f: '\f', '"': '"', '\\': '\\' };
+
+/** The tokens other than strings and operators, in order of preference. */
+const LEXEMES: readonly { readonly kind: Token['kind']; readonly pattern: RegExp }[] = [
+  // A name needs a letter, and cannot start with `WF_` or `SF_`.
+  { kind: 'word', pattern: /[WS]F_|[\d_]*[A-Za-z]\w*/y },
+  { kind: 'number', pattern: /\d+(?:\.\d+)?|\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9a-fA-F]+/y },
+  { kind: 'symbol', pattern: /_/y },
+  { kind: 'line', pattern: /-{4,}/y },
+  { kind: 'end', pattern: /={4,}|$/y },
+  { kind: 'step', pattern: /<(?:\d+|\+|\*)>\w*\.*/y },
+];
+
+const NUMBER_SETS: Readonly<Record<string, string>> = { ℕ: 'Nat', ℤ: 'Int', ℝ: 'Real' };
 
 /** The offset at which the next module of a text begins, or undefined. */
 export function nextModule(text: string, from: number): number | undefined {
@@ -51,7 +65,7 @@ export function nextModule(text: string, from: number): number | undefined {
 export function tokensOf(source: Source, from: number): readonly Token[] {
   const { text } = source;
   const lineStart = text.lastIndexOf('\n', from - 1) + 1;
-  const lexer: Lexer = { source, text, tokens: [], at: lineStart, line: lineOf(text, from), lineStart, shift: 0 };
+  const lexer: Lexer = { source, text, tokens: [], at: lineStart, line: text.slice(0, from).split('\n').length, lineStart, shift: 0 };
   // Text before the module on its first line counts for the columns.
   while (lexer.at < from) skipCharacter(lexer);
   let depth = 0;
@@ -64,12 +78,6 @@ export function tokensOf(source: Source, from: number): readonly Token[] {
       if (depth <= 0 || token.length === 0) return lexer.tokens;
     } else if (token.kind === 'line' && /^ *MODULE/.test(text.slice(lexer.at, lexer.at + 40))) depth++;
   }
-}
-
-function lineOf(text: string, offset: number): number {
-  let line = 1;
-  for (let at = text.indexOf('\n'); at >= 0 && at < offset; at = text.indexOf('\n', at + 1)) line++;
-  return line;
 }
 
 function skipCharacter(lexer: Lexer): void {
@@ -140,40 +148,15 @@ function take(lexer: Lexer, kind: Token['kind'], length: number, text?: string):
 
 function nextToken(lexer: Lexer): Token {
   const { text, at } = lexer;
-  if (at >= text.length) return take(lexer, 'end', 0);
-  const code = text.charCodeAt(at);
-  if (isWordCode(code)) return wordAt(lexer);
-  switch (code) {
-    case 34: // "
-      return stringAt(lexer);
-    case 45: // -
-      if (text.startsWith('----', at)) return take(lexer, 'line', runOf(text, at));
-      break;
-    case 60: {
-      // <
-      const length = lengthOf(step, text, at);
-      if (length !== undefined) return take(lexer, 'step', length);
-      break;
-    }
-    case 61: // =
-      if (text.startsWith('====', at)) return take(lexer, 'end', runOf(text, at));
-      break;
-    case 92: {
-      // \
-      const length = lengthOf(number, text, at);
-      if (length !== undefined) return take(lexer, 'number', length);
-      break;
-    }
-    case 0x2115:
-      return take(lexer, 'word', 1, 'Nat');
-    case 0x2124:
-      return take(lexer, 'word', 1, 'Int');
-    case 0x211d:
-      return take(lexer, 'word', 1, 'Real');
+  for (const { kind, pattern } of LEXEMES) {
+    const length = lengthOf(pattern, text, at);
+    if (length !== undefined) return take(lexer, kind, length);
   }
+  if (text.charAt(at) === '"') return stringAt(lexer);
   const found = symbolAt(text, at);
   if (found !== undefined) return take(lexer, 'symbol', found.text.length, found.symbol);
   const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
+  if (character in NUMBER_SETS) return take(lexer, 'word', 1, NUMBER_SETS[character]);
   refuseInvalidBytes(character, 'parse', placeOf(lexer, 1));
   return take(lexer, 'strange', character.length);
 }
@@ -195,48 +178,8 @@ function unclosed(lexer: Lexer): never {
   throw new TlaError('parse', 'this string has no closing quote', placeOf(lexer, 1));
 }
 
-function lengthOf(pattern: RegExp, text: string, at: number): number | undefined {
+/** The length of the match of a sticky pattern at an offset. */
+export function lengthOf(pattern: RegExp, text: string, at: number): number | undefined {
   pattern.lastIndex = at;
-  return pattern.exec(text)?.[0].length;
-}
-
-/** The length of a run of one character. */
-function runOf(text: string, at: number): number {
-  let end = at;
-  while (text.charCodeAt(end) === text.charCodeAt(at)) end++;
-  return end - at;
-}
-
-function isDigit(code: number): boolean {
-  return code >= 48 && code <= 57;
-}
-
-function isLetter(code: number): boolean {
-  return (code >= 97 && code <= 122) || (code >= 65 && code <= 90);
-}
-
-function isWordCode(code: number): boolean {
-  return isLetter(code) || isDigit(code) || code === 95;
-}
-
-/** A name needs a letter, and cannot start with `WF_` or `SF_`. Digits alone are a number, and an underscore alone is a symbol. */
-function wordAt(lexer: Lexer): Token {
-  const { text, at } = lexer;
-  if (text.startsWith('F_', at + 1) && (text.charAt(at) === 'W' || text.charAt(at) === 'S')) return take(lexer, 'word', 3);
-  let end = at;
-  let letters = false;
-  for (let code = text.charCodeAt(end); isWordCode(code); code = text.charCodeAt(end)) {
-    letters ||= isLetter(code);
-    end++;
-  }
-  if (letters) return take(lexer, 'word', end - at);
-  if (!isDigit(text.charCodeAt(at))) return take(lexer, 'symbol', 1);
-  end = endOfDigits(text, at);
-  if (text.charAt(end) === '.' && isDigit(text.charCodeAt(end + 1))) end = endOfDigits(text, end + 1);
-  return take(lexer, 'number', end - at);
-}
-
-function endOfDigits(text: string, at: number): number {
-  while (isDigit(text.charCodeAt(at))) at++;
-  return at;
+  return pattern.test(text) ? pattern.lastIndex - at : undefined;
 }

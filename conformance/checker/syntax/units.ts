@@ -1,6 +1,6 @@
 /** Modules, and the units that they consist of: declarations, definitions, instances, theorems with their proofs. */
 import { TlaError } from '../common/errors.ts';
-import type { Expr, InstanceOf, Module, Param, Substitution, Unit } from './ast.ts';
+import { type Expr, type InstanceOf, type Module, type Param, type Substitution, type Unit, type Head } from './ast.ts';
 import {
   afterNames,
   beginsDefinition,
@@ -47,25 +47,6 @@ function readModuleName(r: Reader): Module['extends'][number] {
   return { name: token.text, loc: spanOf(r, token, token) };
 }
 
-type Reading = (r: Reader, first: Token) => Unit | undefined;
-
-/** The parsers of units, by their first word, which is already consumed. USE and HIDE matter only to the prover. */
-const readings: ReadonlyMap<string, Reading> = new Map<string, Reading>([
-  ...['VARIABLE', 'VARIABLES'].map((word): [string, Reading] => [
-    word,
-    (r, first) => ({ k: 'variables', decls: commaList(r, readPlacedName), loc: placeFrom(r, first) }),
-  ]),
-  ...['CONSTANT', 'CONSTANTS'].map((word): [string, Reading] => [
-    word,
-    (r, first) => ({ k: 'constants', decls: commaList(r, readParam), loc: placeFrom(r, first) }),
-  ]),
-  ...['ASSUME', 'ASSUMPTION', 'AXIOM'].map((word): [string, Reading] => [word, readAssumption]),
-  ...['THEOREM', 'LEMMA', 'PROPOSITION', 'COROLLARY'].map((word): [string, Reading] => [word, readTheorem]),
-  ['USE', readUsed],
-  ['HIDE', readHidden],
-  ['LOCAL', readDefinition],
-]);
-
 /** Reads a unit. Returns undefined for units that the engine ignores. */
 function readUnit(r: Reader): Unit | undefined {
   const first = tokenAt(r);
@@ -74,10 +55,14 @@ function readUnit(r: Reader): Unit | undefined {
     r.at++;
     return undefined;
   }
-  const read = first.kind === 'word' ? readings.get(first.text) : undefined;
-  if (read === undefined) return readDefinition(r, undefined);
-  r.at++;
-  return read(r, first);
+  const begins = (...words: readonly string[]): boolean => words.some((word) => takes(r, word));
+  if (begins('VARIABLE', 'VARIABLES')) return { k: 'variables', decls: commaList(r, readPlacedName), loc: placeFrom(r, first) };
+  if (begins('CONSTANT', 'CONSTANTS')) return { k: 'constants', decls: commaList(r, readParam), loc: placeFrom(r, first) };
+  if (begins('ASSUME', 'ASSUMPTION', 'AXIOM')) return { k: 'assume', name: optionalName(r), body: r.expr(r), loc: placeFrom(r, first) };
+  if (begins('THEOREM', 'LEMMA', 'PROPOSITION', 'COROLLARY')) return readTheorem(r, first);
+  if (begins('USE')) return readUsed(r);
+  if (begins('HIDE')) return readHidden(r);
+  return readDefinition(r, begins('LOCAL') ? first : undefined);
 }
 
 function optionalName(r: Reader): string | undefined {
@@ -85,11 +70,6 @@ function optionalName(r: Reader): string | undefined {
   const { text } = takeNewName(r);
   expect(r, '==');
   return text;
-}
-
-function readAssumption(r: Reader, first: Token): Unit {
-  const name = optionalName(r);
-  return { k: 'assume', name, body: r.expr(r), loc: placeFrom(r, first) };
 }
 
 function readTheorem(r: Reader, first: Token): Unit {
@@ -107,11 +87,7 @@ export function readDefinition(r: Reader, local: Token | undefined): Unit {
   const isLocal = local !== undefined;
   if (takes(r, 'RECURSIVE')) return { k: 'recursive', decls: commaList(r, readParam), loc: placeFrom(r, start) };
   if (takes(r, 'INSTANCE')) return { k: 'instance', local: isLocal, instance: readInstance(r, first), loc: placeFrom(r, start) };
-  const named = (name: Token): Pick<Extract<Unit, { readonly k: 'opDef' }>, 'local' | 'name' | 'nameLoc'> => ({
-    local: isLocal,
-    name: name.text,
-    nameLoc: spanOf(r, name, name),
-  });
+  const named = (name: Token): Head => ({ local: isLocal, name: name.text, nameLoc: spanOf(r, name, name) });
   if (!isName(first) && operatorOfSymbol.get(first.text)?.fixity !== 'prefix') return notAUnit(r);
   const next = tokenAt(r, 1);
   if (isOperator(first) || (isOperator(next) && operatorOfSymbol.get(next.text)?.fixity !== 'prefix')) {

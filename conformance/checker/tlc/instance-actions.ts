@@ -1,7 +1,7 @@
 /** Labels the actions of instantiated modules as TLC does: with the name of the imported operator and the location of the INSTANCE statement. */
 import { type Loc, orUndefined } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
-import { forEachChild, type OpSym, type X } from '../semantics/ir.ts';
+import { type OpSym, type X, calledBody, reachedFrom, subexpressionsOf } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Unit } from '../syntax/ast.ts';
@@ -56,21 +56,18 @@ export class InstanceActions {
   private find(x: X, action: ActionInstance, seen: Set<X>): Found | undefined {
     if (seen.has(x)) return undefined;
     seen.add(x);
-    const body = x.k === 'call' && x.op.k === 'op' ? x.op.body : undefined;
     const from = x.k === 'call' && x.op.k === 'op' ? this.unitOf(x.op) : undefined;
     if (from !== undefined && x.k === 'call' && x.op.k === 'op') {
       // TLC expands a call only if its arguments are constant. Otherwise it prints the location of the call.
       const isWhole = x.args.some((arg) => arg.k !== 'opArg' && levelOf(arg) > 0);
-      return containsAction(x, action, new Set()) ? { ...from, op: x.op, loc: isWhole ? x.loc : from.unit.loc } : undefined;
+      const hasAction = [...reachedFrom(x)].some((part) => part === action.x || part === action.root);
+      return hasAction ? { ...from, op: x.op, loc: isWhole ? x.loc : from.unit.loc } : undefined;
     }
-    const found: Found[] = [];
-    const look = (part: X): void => {
-      const one = found.length === 0 ? this.find(part, action, seen) : undefined;
-      if (one !== undefined) found.push(one);
-    };
-    if (body !== undefined) look(body);
-    forEachChild(x, look);
-    return found[0];
+    for (const part of [calledBody(x), ...subexpressionsOf(x)]) {
+      const found = part && this.find(part, action, seen);
+      if (found !== undefined) return found;
+    }
+    return undefined;
   }
 
   private unitOf(op: OpSym): Pick<Found, 'unit' | 'prefix'> | undefined {
@@ -90,15 +87,4 @@ interface Found {
   /** `Instance!`, or empty for an instance without a name. */
   readonly prefix: string;
   readonly op: OpSym;
-}
-
-function containsAction(x: X, action: ActionInstance, seen: Set<X>): boolean {
-  if (x === action.x || x === action.root) return true;
-  if (seen.has(x)) return false;
-  seen.add(x);
-  let found = x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && containsAction(x.op.body, action, seen);
-  forEachChild(x, (part) => {
-    found ||= containsAction(part, action, seen);
-  });
-  return found;
 }

@@ -1,6 +1,6 @@
 /** Finds record fields whose author may have expected the value of a definition, as in `a == "x"` and `[a |-> 1]`. */
 import type { Loc } from '../common/errors.ts';
-import { forEachChild, type ResolvedModule, type X, type XOf } from '../semantics/ir.ts';
+import { forEachChild, type ResolvedModule, type X, type XOf, subexpressionsOf } from '../semantics/ir.ts';
 
 type RecordExpression = XOf<'record' | 'recordSet'>;
 
@@ -32,9 +32,5 @@ function hasInputs(x: X, seen: Set<X>): boolean {
   seen.add(x);
   if (x.k === 'ref') return true;
   if (x.k === 'call') return x.op.k !== 'op' || x.op.body === undefined || x.args.length > 0 || hasInputs(x.op.body, seen);
-  let found = false;
-  forEachChild(x, (child) => {
-    found ||= hasInputs(child, seen);
-  });
-  return found;
+  return subexpressionsOf(x).some((child) => hasInputs(child, seen));
 }

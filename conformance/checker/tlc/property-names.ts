@@ -5,12 +5,7 @@ import { impliedBy, type Model } from '../semantics/model.ts';
 import { placeOf } from './places.ts';
 import { RuleViolation } from './rules.ts';
 
-interface Names {
-  readonly impliedInits: string[];
-  readonly invariants: string[];
-  readonly impliedActions: string[];
-  readonly liveness: string[];
-}
+type Names = Record<keyof ReturnType<typeof impliedBy>, string[]>;
 
 /**
  * Renames the conjuncts of the model's properties.
@@ -50,8 +45,8 @@ function withUnopened(model: Model, properties: readonly string[]): Model {
   });
   const isOpen = asked.map(({ x }) => !isUnopened(x, false));
   if (asked.length < properties.length || !isOpen.includes(false)) return model;
-  const parts = asked.map((one, i) => (isOpen[i] === true ? impliedBy(model, one) : { ...NOTHING, liveness: [one] }));
-  const own = model.invariants.length - asked.reduce((sum, one) => sum + impliedBy(model, one).invariants.length, 0);
+  const parts = asked.map((one, i) => (isOpen[i] === true ? impliedBy(model.module, [one]) : { ...NOTHING, liveness: [one] }));
+  const own = model.invariants.length - impliedBy(model.module, asked).invariants.length;
   return {
     ...model,
     invariants: [...model.invariants.slice(0, own), ...parts.flatMap(({ invariants }) => invariants)],

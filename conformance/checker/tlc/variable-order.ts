@@ -80,12 +80,13 @@ class Names {
     this.known.set(key, []);
     const text = source?.text ?? STANDARD_SOURCES.get(name);
     const native = NATIVE_MODULES.get(name);
-    const found =
-      source === undefined && native !== undefined
-        ? unique([...native.extends.flatMap((one) => this.named(one, from)), ...native.operators.map((one) => defined(one.name, false))])
-        : text === undefined
-          ? []
-          : this.of(parseModule(source ?? { path: name, text }));
+    let found: readonly Entry[] = [];
+    if (source === undefined && native !== undefined)
+      found = unique([
+        ...native.extends.flatMap((one) => this.named(one, from)),
+        ...native.operators.map((one) => defined(one.name, false)),
+      ]);
+    else if (text !== undefined) found = this.of(parseModule(source ?? { path: name, text }));
     this.known.set(key, found);
     return found;
   }
