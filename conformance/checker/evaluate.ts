@@ -7,7 +7,7 @@ import { plainLayout } from './compile/runtime/layout.ts';
 import type { ResolvedModule, X } from './semantics/ir.ts';
 import { levelOf } from './semantics/levels.ts';
 import { buildModel } from './semantics/model.ts';
-import { type ModuleReader, loadModule } from './semantics/modules.ts';
+import { loadModule, type ModuleReader } from './semantics/modules.ts';
 import { parseConfig } from './syntax/config.ts';
 import { Heap } from './values/heap.ts';
 

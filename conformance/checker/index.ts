@@ -33,12 +33,9 @@ export { elementsOf, functionOf, pushed, recordOf, sequenceOf, setOf } from './c
 export { drawConstants } from './compile/program/evaluate.ts';
 export { compileProgram, loadValues, type Predicate, type Program, type Sink } from './compile/program/program.ts';
 export {
-  ATOM,
   coversDomains,
   type Layout,
   LayoutMismatch,
-  layoutOf,
-  learnShape,
   movedLayout,
   plainLayout,
   widened,
@@ -145,8 +142,7 @@ export { type SavedWitnesses, Watch } from './vacuity/watch.ts';
 export { MAX_SEED, Random } from './values/chance.ts';
 export { Heap, type Id, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, type Permutation } from './values/heap.ts';
 export { isPlainName, selectorText } from './values/paths.ts';
-export type { Gate } from './values/shared.ts';
-export { imageOf, locked, reserve, restoreValues, type SharedValues, type ValuesImage } from './values/shared.ts';
+export { type Gate, imageOf, locked, reserve, restoreValues, type SharedValues, type ValuesImage } from './values/shared.ts';
 export { spread } from './values/storage.ts';
 export type { Thresholds } from './values/thresholds.ts';
 export { type PackedValues, unpackValues, ValuePacker } from './values/transfer.ts';

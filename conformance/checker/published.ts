@@ -1,7 +1,7 @@
 /** The TLA+ engine. It loads a specification with its configuration, and checks or simulates it. */
 import type { Source } from './common/errors.ts';
 import { buildModel, type Model } from './semantics/model.ts';
-import { type ModuleReader, loadModule } from './semantics/modules.ts';
+import { loadModule, type ModuleReader } from './semantics/modules.ts';
 import { parseConfig } from './syntax/config.ts';
 import { Heap } from './values/heap.ts';
 

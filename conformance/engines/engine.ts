@@ -3,7 +3,7 @@
  * can be printed and compared uniformly.
  */
 
-import type { AuditMode, CheckResult, Counted, Heap, InParts, Model, Progress, Reason, Source, TlaError } from '../checker/index.ts';
+import type { AuditMode, CheckOptions, CheckResult, Counted, Heap, InParts, Model, Reason, Source } from '../checker/index.ts';
 import type { ItfAction, ItfTrace } from '../traces/index.ts';
 
 /** The engines, in display order. */
@@ -64,14 +64,12 @@ export interface ServerAddress {
 }
 
 /** A model to check, with the options for the check. */
-export interface Question {
+export interface Question extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 'onProgress' | 'onPrint'> {
   /** `spec` and `config` are absolute paths. */
   readonly spec: string;
   readonly config: string;
   /** Folders in which modules are looked up, after the folder of the specification. */
   readonly libraries: readonly string[];
-  /** If false, a state without a successor is not reported. By default, the configuration decides. */
-  readonly checkDeadlock?: boolean;
   /** Apalache only. */
   readonly byName?: ByName;
   /** Embedded engine only: the model, if it is already loaded. The search then runs synchronously, unless `inParts` is given. */
@@ -100,8 +98,6 @@ export interface Question {
     /** The absolute path of a folder in which to save each behaviour for `conform` to replay. By default, none is saved. */
     readonly folder?: string;
   };
-  /** The seed for the specification's random choices during a search. Default: 0. */
-  readonly seed?: number;
   /** Count how often each action is taken; the embedded engine also counts how often each guard was true and false. */
   readonly coverage?: Counted;
   /** Embedded engine only: warns about properties that hold without being tested. */
@@ -114,9 +110,6 @@ export interface Question {
   readonly distributed?: ServerAddress;
   /** The time limit in seconds, after which the answer is incomplete. */
   readonly timeLimit?: number;
-  readonly onProgress?: (progress: Progress) => void;
-  /** Receives the output that the specification prints. */
-  readonly onPrint?: (text: string) => void;
   /** Receives news about a distributed search, such as the command that starts a worker. */
   readonly onNotice?: (text: string) => void;
   /** Polled periodically. If it returns true, the check stops. */
@@ -153,18 +146,12 @@ export interface StateGraph {
 }
 
 /** An engine's answer. Anything that the engine does not report is `undefined`, and is never guessed. */
-export interface Answer {
+export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'message' | 'error'> {
   readonly engine: EngineName;
   /** The version that the engine reports. */
   readonly version: string;
-  readonly verdict: CheckResult['verdict'];
-  /** The property that is violated. */
-  readonly property: string | undefined;
   /** The parts of the property that are false, outermost first. They are known only if the embedded engine can load the model. */
   readonly reasons?: readonly Reason[];
-  /** One sentence on the outcome, for errors and limits. */
-  readonly message: string | undefined;
-  readonly error: TlaError | undefined;
   readonly generated: number | undefined;
   readonly distinct: number | undefined;
   /** The number of states on the longest shortest path. For a bounded search, it is the number of steps reached. */
@@ -199,6 +186,13 @@ export interface Answer {
   readonly cached?: true;
   /** The exit code of the engine itself, which may differ from ours for the same verdict (docs/adr/0005). */
   readonly exit?: number;
+}
+
+/** An incomplete answer that reports nothing, for the caller to fill in. */
+export function emptyAnswer(engine: EngineName, version: string): Answer {
+  const counts = { generated: undefined, distinct: undefined, depth: undefined };
+  const findings = { property: undefined, message: undefined, error: undefined, trace: undefined };
+  return { engine, version, verdict: 'incomplete', ...findings, ...counts, complete: false, seconds: 0 };
 }
 
 /** Names formulas as `Answer.unchecked` does. */

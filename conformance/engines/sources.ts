@@ -1,6 +1,6 @@
 /** Reads the files of a question for TLC or Apalache, so that our own parser can inspect them. */
 import { dirname, join } from 'node:path';
-import { loadModule, type ModuleReader, orUndefined, type Source } from '../checker/index.ts';
+import { loadModule, type ModuleReader, orUndefined, type ResolvedModule, type Source } from '../checker/index.ts';
 import { isRegularFile, readTextFile } from '../support/index-node.ts';
 import type { Question } from './engine.ts';
 import { orShipped } from './shipped.ts';
@@ -19,16 +19,21 @@ export function moduleReader({ spec, libraries }: Paths): ModuleReader {
   );
 }
 
-/** The paths of the shipped modules that a specification imports, directly or not. */
-export function shippedImports(paths: Paths): readonly string[] {
+/** Reads a specification and the modules that it imports. `module` is undefined if our own parser rejects them. */
+export function readModules(paths: Paths): { readonly sources: readonly Source[]; readonly module: ResolvedModule | undefined } {
   const find = moduleReader(paths);
-  const imported: string[] = [];
+  const root = sourceOf(paths.spec);
+  const sources = new Map<string, Source>(root && [[root.path, root]]);
   const read: ModuleReader = (name, from) => {
     const found = find(name, from);
-    if (found?.isShipped === true) imported.push(found.path);
+    if (found !== undefined) sources.set(found.path, found);
     return found;
   };
-  const root = sourceOf(paths.spec);
-  if (root !== undefined) orUndefined(() => loadModule(root, read));
-  return imported;
+  const module = root && orUndefined(() => loadModule(root, read));
+  return { sources: [...sources.values()], module };
+}
+
+/** The paths of the shipped modules that a specification imports, directly or not. */
+export function shippedImports(paths: Paths): readonly string[] {
+  return readModules(paths).sources.flatMap(({ path, isShipped }) => (isShipped === true ? [path] : []));
 }

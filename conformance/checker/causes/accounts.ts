@@ -146,7 +146,8 @@ export class Accounts {
     if (x.k === 'quant' && x.q === 'A') return this.abstractIn(fitter, reader.instances(x, env, step));
     const box = boxOf(x);
     if (box === undefined) return undefined;
-    const [action, variables] = [{ x: box.action, env }, variablesIn(reader, { x: box.sub, env })];
+    const action = { x: box.action, env };
+    const variables = variablesIn(reader, { x: box.sub, env });
     return variables.some((variable) => mappedVariables.has(variable.x)) ? { action, variables } : this.abstractIn(fitter, [action]);
   }
 

@@ -51,7 +51,8 @@ export function changesOf(u: Universe, variable: string, first: Value, second: V
   const inSets = (part: Part, name: string, a: Value, b: Value): readonly Change[] => {
     const [left, right] = [byKey(u.list(a)), byKey(u.list(b))];
     const [gone, added] = [[...left].filter(([key]) => !right.has(key)), [...right].filter(([key]) => !left.has(key))];
-    const [[, x] = [], [key = '', y] = []] = [gone[0], added[0]];
+    const [, x] = gone[0] ?? [];
+    const [key = '', y] = added[0] ?? [];
     if (pairs && gone.length === added.length && isRecord(x) && isRecord(y) && x.keys.join() === y.keys.join())
       return within([...part, key], String(y.values[tagOf(y)] ?? `(element of ${name})`), x, y);
     const common = { name, left: undefined, right: undefined, isElement: true };

@@ -17,7 +17,10 @@ export interface Ground {
   readonly facts: readonly string[];
 }
 
-const [MAX_GROUNDS, MAX_VISITS, MAX_FACTS, MAX_FACT] = [4, 24, 6, 120];
+const MAX_GROUNDS = 4;
+const MAX_VISITS = 24;
+const MAX_FACTS = 6;
+const MAX_FACT_LENGTH = 120;
 /** A shorter definition, such as `Len(log[i])`, says no more than its name. */
 const MIN_DEFINITION = 38;
 
@@ -39,7 +42,8 @@ export class Grounds {
     for (let n = 0; n < Math.min(open.length, MAX_VISITS) && grounds.length < MAX_GROUNDS; n++) {
       const named = nth(open, n);
       const term = this.deciding(named);
-      const [formula, value] = [reader.text(term), this.valueOf(term)];
+      const formula = reader.text(term);
+      const value = this.valueOf(term);
       const operands = this.operands(term);
       const bodies = operands.flatMap((operand) => this.bodyOf(operand) ?? []);
       // Conditions explain more than other values, so they come first.
@@ -71,9 +75,10 @@ export class Grounds {
 
   private factOf(term: Term): string | undefined {
     const { reader } = this.fitter;
-    const [name, value] = [reader.text(term), this.valueOf(term)];
+    const name = reader.text(term);
+    const value = this.valueOf(term);
     const text = value === undefined ? undefined : ifPossible(() => brief(reader.u, value));
-    return text === undefined || text === name || name.length + text.length > MAX_FACT ? undefined : `${name} = ${text}`;
+    return text === undefined || text === name || name.length + text.length > MAX_FACT_LENGTH ? undefined : `${name} = ${text}`;
   }
 
   private bodyOf({ x, env }: Term): Named | undefined {

@@ -84,7 +84,8 @@ export class Reader extends Interpreter {
   /** The parts of the state before the step that the evaluation of an expression reads. */
   reads({ x, env }: Term, { now, next }: Step): readonly Part[] {
     // Values are cached by state, and a cached value would hide its reads.
-    const [step, parts]: [Step, Part[]] = [{ now: now && { ...now }, next }, []];
+    const step: Step = { now: now && { ...now }, next };
+    const parts: Part[] = [];
     this.record = { step, parts };
     ifPossible(() => this.value(x, env, step));
     this.record = undefined;

@@ -5,7 +5,7 @@
 import { compileProgram, type Program } from '../compile/program/program.ts';
 import { withoutProperties } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
-import { Expander, type ExpandOptions, limitReached, type Stop, resultOf } from './expand.ts';
+import { Expander, type ExpandOptions, limitReached, resultOf, type Stop } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { behaviourOf, traceOf } from './paths.ts';
 import type { CheckResult, Progress, Trace } from './result.ts';

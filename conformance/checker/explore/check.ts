@@ -22,7 +22,7 @@ import { confirmed } from './confirm.ts';
 import type { Witness } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { LostPath } from './paths.ts';
-import { type ActionLabel, type CheckResult, type Progress, type Trace, emptyResult } from './result.ts';
+import { type ActionLabel, type CheckResult, emptyResult, type Progress, type Trace } from './result.ts';
 import { layoutWithoutProperties, learnLayout, Samples } from './sampling.ts';
 import { Steps } from './stepper.ts';
 import { permutationsOf, symmetricLayout } from './symmetry.ts';

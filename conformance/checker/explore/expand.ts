@@ -4,6 +4,7 @@
  */
 
 import type { Audit } from '../audit/audit.ts';
+import { nth } from '../common/cast.ts';
 import { evaluationError, type TlaError } from '../common/errors.ts';
 import { constraintsShow } from '../compile/analysis/analysis.ts';
 import { stateFingerprint } from '../compile/natives/java-values.ts';
@@ -12,10 +13,9 @@ import type { Observer } from '../vacuity/observer.ts';
 import type { Watch } from '../vacuity/watch.ts';
 import { Heap, type Permutation } from '../values/heap.ts';
 import { type BehaviourGraph, cutsStepsToKnown } from './behaviour-graph.ts';
-import { type Verdict, type CheckResult, type Coverage, emptyResult } from './result.ts';
+import { type CheckResult, type Coverage, emptyResult, type Verdict } from './result.ts';
 import { Canonical } from './symmetry.ts';
-import { Recent, collisionProbability } from './visited.ts';
-import { nth } from '../common/cast.ts';
+import { collisionProbability, Recent } from './visited.ts';
 
 /** The states that were reached, by fingerprint. */
 export interface Known {

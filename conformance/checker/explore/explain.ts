@@ -10,10 +10,10 @@ import { compileProgram, loadValues } from '../compile/program/program.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { type Arg, type Binder, bodyOf, type ConstSym, definition, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { actionProperties, type Model, type Named, onlyDefinitions } from '../semantics/model.ts';
+import { asExpression } from '../semantics/unfolding.ts';
 import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
 import { selectorText } from '../values/paths.ts';
 import type { CheckResult } from './result.ts';
-import { asExpression } from '../semantics/unfolding.ts';
 
 /** A part of a violated formula. */
 export interface Reason {

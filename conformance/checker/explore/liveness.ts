@@ -7,7 +7,7 @@ import { compileProgram } from '../compile/program/program.ts';
 import type { Formula } from '../compile/program/temporal.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
-import { automatonOf, decidedEarly, countBranches, infinitelyOften, inTheEndAlways, splitAt, subformulas } from './automaton.ts';
+import { automatonOf, countBranches, decidedEarly, infinitelyOften, inTheEndAlways, splitAt, subformulas } from './automaton.ts';
 import { type BehaviourGraph, type EdgeSet, joinWords, set } from './behaviour-graph.ts';
 import { type Demands, type Digraph, fairComponents } from './fair-components.ts';
 import type { InParts } from './parts.ts';

@@ -9,13 +9,13 @@ import { hasEffects, usesChance, usesRegisters } from '../compile/analysis/analy
 import type { Program } from '../compile/program/program.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
-import { withoutSearch, withPostconditions, type CheckOptions } from './check.ts';
+import { type CheckOptions, withoutSearch, withPostconditions } from './check.ts';
 import { confirmed } from './confirm.ts';
+import { resultOf } from './expand.ts';
 import type { CheckResult, Trace } from './result.ts';
 import { withProgram } from './stepper.ts';
 import { Visited } from './visited.ts';
 import { isLast, isSampled, labelled, type Run, Transcript, Walker, type WalkOptions } from './walker.ts';
-import { resultOf } from './expand.ts';
 
 export interface SimulateOptions extends Pick<CheckOptions, 'checkDeadlock' | 'onProgress' | 'onPrint' | 'coverage' | 'audit'> {
   /** The number of behaviours. */

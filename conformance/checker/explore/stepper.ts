@@ -1,5 +1,6 @@
 /** Single steps of a specification: load a state and list its labelled successors. `conform`, `replay` and the explorer use this. */
 
+import { nth } from '../common/cast.ts';
 import { evaluationError, TlaError } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
 import { elementsOf } from '../compile/natives/support.ts';
@@ -12,7 +13,6 @@ import { type Heap, K_FN, K_REC, K_STR } from '../values/heap.ts';
 import type { ActionLabel, Trace } from './result.ts';
 import { learnLayout } from './sampling.ts';
 import { Visited } from './visited.ts';
-import { nth } from '../common/cast.ts';
 
 /** A successor: its label and the values of the variables, as ids of the model's heap. */
 export interface Successor {

@@ -2,6 +2,7 @@
 import { nth } from '../common/cast.ts';
 import { TlaError } from '../common/errors.ts';
 import { type Analysis, analysisOf } from '../compile/analysis/analysis.ts';
+import { elementsOf } from '../compile/natives/support.ts';
 import { createGen, evaluateConstant } from '../compile/program/evaluate.ts';
 import type { Program } from '../compile/program/program.ts';
 import { ATOM, type Layout, layoutOf, plainLayout, type Shape } from '../compile/runtime/layout.ts';
@@ -11,7 +12,6 @@ import { Heap, K_MODEL, type Permutation } from '../values/heap.ts';
 import { RowGroup } from './row-group.ts';
 import { RowSums } from './row-sums.ts';
 import { Signatures } from './signatures.ts';
-import { elementsOf } from '../compile/natives/support.ts';
 
 /** Nine model values have fewer permutations. All of them are kept in memory. */
 const MAX_PERMUTATIONS = 1_000_000;

@@ -13,8 +13,8 @@ import type { Stop } from './expand.ts';
 import { FairBehaviours, isTrueOf, TRUE, violationWithin } from './liveness.ts';
 import { type InParts, whole } from './parts.ts';
 import { lassoTrace } from './paths.ts';
+import type { Lasso } from './product.ts';
 import type { CheckResult } from './result.ts';
-import { type Lasso } from './product.ts';
 
 /** A VIEW that reads TLCGet("level"), as in TLC's trace files, tells equal states apart. A search without it would lose behaviours. */
 export function joiningView(model: Model): Model['view'] {

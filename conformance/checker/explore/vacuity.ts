@@ -5,17 +5,17 @@ import { createGen } from '../compile/program/evaluate.ts';
 import { both, type Formula } from '../compile/program/temporal.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { attempt } from '../compile/runtime/tentative.ts';
-import { type Named, type X, calledBody, subexpressionsOf } from '../semantics/ir.ts';
+import { calledBody, type Named, subexpressionsOf, type X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Logic } from '../vacuity/logic.ts';
 import { isPartlyTested, partIdIn } from '../vacuity/tested.ts';
 import type { Watch } from '../vacuity/watch.ts';
 import type { Witness } from '../vacuity/witnesses.ts';
+import { splitAt } from './automaton.ts';
 import { textAt } from './explain.ts';
 import type { VacuityWarning } from './result.ts';
 import { atomsIn, isContradictory } from './satisfiable.ts';
 import { permutationsOf } from './symmetry.ts';
-import { splitAt } from './automaton.ts';
 
 /** Longer expressions are truncated in a message. */
 const MAX_TEXT = 80;
@@ -88,7 +88,7 @@ function missingWitnesses(g: Gen, watch: Watch, property: string, loc: Loc): rea
       const message = where + absenceText(witness);
       return [{ kind: kind === 'set' ? 'empty-set' : 'premise', property, message, loc: part.loc, parts: [partId(witness)], isPartial }];
     }
-    const message = `${where}the checkpoint does not record whether ${quoted(part)} was ever ${kind === 'set' ? 'non-empty' : kind === 'subscript' ? 'changed' : 'true'}; search again without --resume`;
+    const message = `${where}the checkpoint does not record whether ${quoted(part)} was ever ${SOUGHT[kind] ?? 'true'}; search again without --resume`;
     return [{ kind: 'undecided', property, message, loc: part.loc }];
   });
   const distinct = new Map<string, VacuityWarning>();
@@ -109,6 +109,8 @@ function callOf({ calls }: Witness, tested: Witness | undefined, uses: number): 
 function isReported({ kind }: Witness): boolean {
   return kind !== 'branch' && kind !== 'disabled';
 }
+
+const SOUGHT: Partial<Record<Witness['kind'], string>> = { set: 'non-empty', subscript: 'changed' };
 
 const TIMES = {
   initial: 'every initial state',

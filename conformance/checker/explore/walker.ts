@@ -1,22 +1,22 @@
 /** Generates random behaviours. Each returns a record, so that the results of several threads can be merged. */
 
 import type { AuditMode } from '../audit/opinion.ts';
+import { nth } from '../common/cast.ts';
 import { evaluationError } from '../common/errors.ts';
-import { type Predicate, type Program, type Sink, loadValues } from '../compile/program/program.ts';
+import { loadValues, type Predicate, type Program, type Sink } from '../compile/program/program.ts';
 import { LayoutMismatch } from '../compile/runtime/layout.ts';
 import type { StepTaken } from '../semantics/run.ts';
 import { Random } from '../values/chance.ts';
 import { BehaviourGraph } from './behaviour-graph.ts';
+import { all, type Stop } from './expand.ts';
 import { Guide } from './guided/guide.ts';
 import type { Arrival } from './guided/scout.ts';
 import { FairBehaviours, violationWithin } from './liveness.ts';
 import { whole } from './parts.ts';
-import { lassoTrace, labelOf } from './paths.ts';
-import { type Trace, type ActionLabel } from './result.ts';
-import { Frontier, Visited } from './visited.ts';
-import { all, type Stop } from './expand.ts';
-import { nth } from '../common/cast.ts';
+import { labelOf, lassoTrace } from './paths.ts';
+import type { ActionLabel, Trace } from './result.ts';
 import { violationOf } from './temporal-search.ts';
+import { Frontier, Visited } from './visited.ts';
 
 export interface WalkOptions {
   /** The maximum number of steps in one behaviour. */

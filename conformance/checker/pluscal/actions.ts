@@ -1,18 +1,18 @@
 /** Steps become actions: a program counter says which is next, calls and returns change a stack, and a `while` becomes an `if`. */
-import { Expression, type NewWord, inserted } from './expression.ts';
-import { Mistake, type Place, NOWHERE } from './mistake.ts';
+import { Expression, inserted, type NewWord } from './expression.ts';
+import { Mistake, NOWHERE, type Place } from './mistake.ts';
 import {
   type Algorithm,
   type Assignment,
   type Block,
   block,
+  blocksOf,
+  type Call,
+  mapBlocks,
   type Procedure,
   type Process,
   type Statement,
   type Step,
-  blocksOf,
-  type Call,
-  mapBlocks,
 } from './tree.ts';
 
 /** The actions of an algorithm, and the form of the algorithm from which its checksum is computed. */

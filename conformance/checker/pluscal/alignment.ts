@@ -27,7 +27,9 @@ export function definitionsOf(lines: readonly string[], first: number, last: num
   const starts = new Map(units.toReversed().map((unit) => [unit.loc.line, 'nameLoc' in unit ? unit.name : '']));
   const text = lines.slice(first - 1, last).join('\n');
   const found = new Map<string, Piece[]>();
-  let [line, lineStart, name] = [first, 0, starts.get(first) ?? ''];
+  let line = first;
+  let lineStart = 0;
+  let name = starts.get(first) ?? '';
   for (const { index, groups } of text.matchAll(NEXT)) {
     for (let end = text.indexOf('\n', lineStart); end >= 0 && end < index; end = text.indexOf('\n', lineStart)) {
       lineStart = end + 1;

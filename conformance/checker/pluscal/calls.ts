@@ -1,7 +1,7 @@
 /** Faults in the translation of calls, and fairness that it loses. */
 import type { Finding } from './mistake.ts';
 import type { Analysed } from './translate.ts';
-import { type Algorithm, allStatements, type Call, type Statement, type Step, bodiesOf } from './tree.ts';
+import { type Algorithm, allStatements, bodiesOf, type Call, type Statement, type Step } from './tree.ts';
 
 type CallStatement = Statement & Call;
 

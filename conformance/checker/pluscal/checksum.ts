@@ -3,17 +3,7 @@
  * the other's translations as up to date.
  */
 import type { Expression } from './expression.ts';
-import {
-  type Algorithm,
-  type Assignment,
-  type Block,
-  type Declaration,
-  type Procedure,
-  type Process,
-  type Statement,
-  type Step,
-  type Call,
-} from './tree.ts';
+import type { Algorithm, Assignment, Block, Call, Declaration, Procedure, Process, Statement, Step } from './tree.ts';
 
 const TABLE: readonly number[] = Array.from({ length: 256 }, (_, n) => {
   let value = n;

@@ -96,10 +96,10 @@ export class FormulaWriter {
       case 'assert':
         return this.assert(statement, changes, before);
       case 'when':
+        output.add(before, this.value(statement.value, changes));
+        return output.end();
       case 'print':
-        output.add(statement.kind === 'when' ? before : `${before}PrintT(`);
-        output.expression(this.value(statement.value, changes));
-        output.add(statement.kind === 'when' ? '' : ')');
+        output.add(`${before}PrintT(`, this.value(statement.value, changes), ')');
         return output.end();
       case 'skip':
         output.add(`${before}TRUE`);
@@ -148,9 +148,7 @@ export class FormulaWriter {
     const newValue = this.value(value, changes);
     if (!isOwn && index.isEmpty) {
       const [open, close] = needsParentheses(newValue) ? ['(', ')'] : ['', ''];
-      output.add(`${variable}' = ${open}`);
-      output.expression(newValue);
-      return output.add(close);
+      return output.add(`${variable}' = ${open}`, newValue, close);
     }
     output.add(`${variable}' = [${variable} EXCEPT !`);
     this.part(isOwn, index, newValue, changes);
@@ -176,14 +174,10 @@ export class FormulaWriter {
   /** `[self][i] = value`. */
   private part(isOwn: boolean, index: Expression, value: Expression, changes: Changes): void {
     const { output, self } = this;
-    if (isOwn && self !== undefined) {
-      output.add('[');
-      output.expression(self);
-      output.add(']');
-    }
-    if (!index.isEmpty) output.expression(this.value(index, changes));
+    if (isOwn && self !== undefined) output.add('[', self, ']');
+    if (!index.isEmpty) output.add(this.value(index, changes));
     output.add(' = ');
-    output.expression(value);
+    output.add(value);
   }
 
   private if({ test, then, else: otherwise }: Of<'if'>, changes: Changes, before: string): void {
@@ -192,7 +186,7 @@ export class FormulaWriter {
     const inElse = new Set(changes);
     output.add(`${before}IF `);
     const indent = spaces(output.column);
-    output.expression(this.value(test, changes));
+    output.add(this.value(test, changes));
     output.end();
     const begin = `${indent}THEN ${and}`;
     const next = `${spaces(indent.length + 5)}${and}`;
@@ -243,7 +237,7 @@ export class FormulaWriter {
   private with({ name, isEqual, value, body }: Of<'with'>, changes: Changes, before: string): void {
     const { output } = this;
     output.add(isEqual ? `${before}LET ${name} == ` : `${before}\\E ${name} \\in `);
-    output.expression(this.value(value, changes));
+    output.add(this.value(value, changes));
     output.add(isEqual ? ' IN' : ':');
     output.end();
     const indent = spaces(before.length + 2);
@@ -254,7 +248,7 @@ export class FormulaWriter {
     const { output } = this;
     output.add(`${before}Assert(`);
     const indent = spaces(output.column);
-    output.expression(this.value(value, changes));
+    output.add(this.value(value, changes));
     const message = `"Failure of assertion at ${placeText(at)}.")`;
     output.add(', ');
     if (output.column + message.length >= this.scope.width) {

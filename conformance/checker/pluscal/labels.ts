@@ -1,6 +1,6 @@
 /** Adds the labels that an algorithm needs, and splits it into steps at its labels. */
 import { Mistake, type Place } from './mistake.ts';
-import { type Block, block, blocksOf, type Procedure, type Statement, type Step, allStatements, mapBlocks } from './tree.ts';
+import { allStatements, type Block, block, blocksOf, mapBlocks, type Procedure, type Statement, type Step } from './tree.ts';
 
 /** A label that the algorithm needs but does not have. */
 export interface AddedLabel {

@@ -1,7 +1,7 @@
 /** Macros: each call becomes the statements of the macro, with the arguments for the parameters. */
 import type { Expression } from './expression.ts';
 import { Mistake, type Place } from './mistake.ts';
-import { type Assignment, type Block, block, type Macro, type Statement, mapBlocks, mapExpressions } from './tree.ts';
+import { type Assignment, type Block, block, type Macro, mapBlocks, mapExpressions, type Statement } from './tree.ts';
 
 type Arguments = ReadonlyMap<string, Expression>;
 

@@ -1,17 +1,17 @@
 /** Gives each variable, label, procedure and process a unique name, because TLA+ has a single namespace. */
 import { Expression } from './expression.ts';
-import { Mistake, type Place, NOWHERE } from './mistake.ts';
+import { Mistake, NOWHERE, type Place } from './mistake.ts';
 import {
   type Algorithm,
   type Assignment,
+  blocksOf,
   type Declaration,
+  mapBlocks,
+  mapExpressions,
   type Procedure,
   type Process,
   type Statement,
   type Step,
-  blocksOf,
-  mapBlocks,
-  mapExpressions,
 } from './tree.ts';
 
 /** In the order in which names are changed: global variables keep theirs. */

@@ -15,7 +15,7 @@ export class Output {
   readonly lines: Line[] = [];
   /** The place of the statement that is being written. */
   statement: Place | undefined;
-  /** The text of the algorithm that `add` and `expression` are translating. */
+  /** The text of the algorithm that `add` is translating. */
   span: Span | undefined;
   private origins: Origin[] = [];
   private current: string = '';
@@ -26,14 +26,22 @@ export class Output {
     return this.current.length;
   }
 
-  add(text: string): void {
+  /** Continues the current line. */
+  add(...parts: readonly (string | Expression)[]): void {
+    for (const part of parts) {
+      if (typeof part === 'string') this.text(part);
+      else this.expression(part);
+    }
+  }
+
+  private text(text: string): void {
     const origin = this.span === undefined ? [] : [this.span];
     this.current += text;
     while (this.origins.length < this.column) this.origins.push(origin);
   }
 
   /** Writes an expression, with its later lines aligned under its first. */
-  expression(expression: Expression): void {
+  private expression(expression: Expression): void {
     const indent = ' '.repeat(this.column);
     for (const [i, text] of expression.texts().entries()) {
       if (i > 0) {

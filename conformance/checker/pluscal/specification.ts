@@ -1,6 +1,6 @@
 /** The translation of an algorithm: variables, `Init`, an action for each step, `Next`, `Spec` and `Termination`, laid out as by the Java translator. */
 import { Expression } from './expression.ts';
-import { FormulaWriter, inState, type Scope } from './formulas.ts';
+import { type Actor, FormulaWriter, inState, type Scope } from './formulas.ts';
 import { Mistake } from './mistake.ts';
 import { type Line, needsParentheses, Output } from './output.ts';
 import type { Algorithm, Declaration, Part, Procedure, Process, Shape, Step } from './tree.ts';
@@ -47,11 +47,7 @@ export class SpecificationWriter {
     if (processes !== undefined) this.processSet(processes);
     this.init();
     for (const procedure of procedures) {
-      this.actions(
-        procedure.body,
-        procedure.name,
-        processes === undefined ? { self: undefined, isSet: false } : { self: SELF, isSet: true },
-      );
+      this.actions(procedure.body, procedure.name, { self: processes && SELF, isSet: processes !== undefined });
       this.disjunction(procedure, processes !== undefined);
     }
     for (const process of processes ?? []) {
@@ -70,7 +66,7 @@ export class SpecificationWriter {
     return output.lines;
   }
 
-  private actions(steps: readonly Step[], name: string, actor: ConstructorParameters<typeof FormulaWriter>[2]): void {
+  private actions(steps: readonly Step[], name: string, actor: Actor): void {
     const writer = new FormulaWriter(this.output, this.scope, actor);
     for (const step of steps) writer.action(this.shape.hasCounter ? step.label : name, step);
   }
@@ -85,7 +81,7 @@ export class SpecificationWriter {
       this.declare(scope.variables.slice(0, shared));
       output.line();
       output.line('(* define statement *)');
-      output.expression(definitions);
+      output.add(definitions);
       output.line();
       this.declare(scope.variables.slice(shared));
     }
@@ -125,7 +121,7 @@ export class SpecificationWriter {
     output.add('ProcSet == ');
     processes.forEach(({ isEqual, id }, i) => {
       output.add(`${i > 0 ? ' \\cup ' : ''}${isEqual ? '{' : '('}`);
-      output.expression(id);
+      output.add(id);
       output.add(isEqual ? '}' : ')');
     });
     output.end();
@@ -169,32 +165,23 @@ export class SpecificationWriter {
     const { output } = this;
     const [open, close] = needsParentheses(value) ? ['(', ')'] : ['', ''];
     output.add(`${INIT}/\\ ${name} ${isEqual ? '=' : '\\in'} ${open}`);
-    output.expression(value);
+    output.add(value);
     output.add(close);
     output.end();
   }
 
   private initialOfEach({ name, value }: Declaration, each: string): void {
     const { output } = this;
-    output.add(`${INIT}/\\ ${name} = ${each}`);
-    output.expression(inState(value, this.scope, SELF_INDEX));
-    output.add(']');
+    output.add(`${INIT}/\\ ${name} = ${each}`, inState(value, this.scope, SELF_INDEX), ']');
     output.end();
   }
 
   private initialOfProcess({ name, isEqual, value }: Declaration, process: Process<Step>): void {
     const { output } = this;
     output.add(`${INIT}/\\ ${name} `);
-    if (process.isEqual) {
-      output.add(isEqual ? '= ' : '\\in ');
-      output.expression(value);
-    } else {
-      output.add(isEqual ? '= [self \\in ' : '\\in [');
-      output.expression(process.id);
-      output.add(isEqual ? ' |-> ' : ' -> ');
-      output.expression(inState(value, this.scope, isEqual ? SELF_INDEX : anyOf(process.id)));
-      output.add(']');
-    }
+    if (process.isEqual) output.add(isEqual ? '= ' : '\\in ', value);
+    else if (isEqual) output.add('= [self \\in ', process.id, ' |-> ', inState(value, this.scope, SELF_INDEX), ']');
+    else output.add('\\in [', process.id, ' -> ', inState(value, this.scope, anyOf(process.id)), ']');
     output.end();
   }
 
@@ -208,7 +195,7 @@ export class SpecificationWriter {
     processes.forEach(({ isEqual, id, body: steps }, i) => {
       output.add(i === 0 ? `${begin}CASE ` : `${spaces(begin.length + 2)}[] `);
       output.add(`self ${isEqual ? '=' : '\\in'} `);
-      output.expression(id);
+      output.add(id);
       output.add(` -> "${entryOf(steps)}"${i === processes.length - 1 ? ']' : ''}`);
       output.end();
     });
@@ -234,20 +221,16 @@ export class SpecificationWriter {
     const { procedures, processes, body } = algorithm;
     const mayStutter = shape.canEnd && shape.mayStutter;
     if (mayStutter) this.terminating();
-    const single = [
-      ...(processes === undefined ? [...procedures, ...body.map(({ label }) => ({ name: label }))] : processes.filter((p) => p.isEqual)),
-    ];
-    const actions = joined(
-      single.map(({ name }) => name),
-      shape.width - 'Next == \\/ '.length,
-    );
+    const single =
+      processes === undefined
+        ? [...procedures.map(({ name }) => name), ...body.map(({ label }) => label)]
+        : processes.filter(({ isEqual }) => isEqual).map(({ name }) => name);
     const indent = `${spaces('Next == '.length + 2)} \\/ `;
     let before = 'Next == ';
-    const put = (text: string): void => {
+    for (const text of joined(single, shape.width - 'Next == \\/ '.length)) {
       output.line(before + text);
       before = indent;
-    };
-    for (const text of actions) put(text);
+    }
     if (processes !== undefined && procedures.length > 0) {
       const calls = joined(
         procedures.map(({ name }) => `${name}(self)`),
@@ -261,12 +244,11 @@ export class SpecificationWriter {
       });
       before = indent;
     }
-    const isFirst = before !== indent;
     const sets = (processes ?? []).filter((process) => !process.isEqual);
-    sets.forEach(({ name, id }, i) => {
+    sets.forEach(({ name, id }) => {
       const texts = id.texts();
       texts.forEach((text, j) => {
-        const begin = j === 0 ? `${before}(\\E self \\in ` : spaces((isFirst && i === 0 ? 8 : 14) + '(\\E self \\in '.length);
+        const begin = j === 0 ? `${before}(\\E self \\in ` : spaces(before.length + '(\\E self \\in '.length);
         output.line(`${begin}${text}${j === texts.length - 1 ? `: ${name}(self))` : ''}`);
       });
       before = indent;
@@ -394,7 +376,7 @@ function laidOut({ prefix, own, called }: ProcessFairness, width: number): strin
   const last = prefix.at(-1) ?? '';
   // A prefix of one line does not count here.
   const length =
-    (prefix.length > 1 ? last.length : 0) + own.weak.length + (own.strong?.length ?? 0) + sum(called.map((one) => onOneLine(one).length));
+    (prefix.length > 1 ? last.length : 0) + own.weak.length + (own.strong?.length ?? 0) + called.map(onOneLine).join('').length;
   const longest = Math.max(length, ...prefix.slice(0, -1).map((line) => line.length));
   if (column + longest <= width || (own.strong === undefined && called.length === 0))
     return begin + [own, ...called].map(onOneLine).join(' /\\ ');
@@ -405,8 +387,4 @@ function laidOut({ prefix, own, called }: ProcessFairness, width: number): strin
     return `/\\ ${one.weak}${one.strong === undefined ? '' : `\n${indent}/\\ ${one.strong}`}`;
   };
   return `${begin}${listed(own, '')}${called.length > 0 ? '\n' : ''}${called.map((one) => indent + listed(one, '\n')).join('')}`;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((all, one) => all + one, 0);
 }

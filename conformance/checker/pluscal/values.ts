@@ -4,7 +4,7 @@ import type { Expression } from './expression.ts';
 import type { Finding, Place } from './mistake.ts';
 import { needsParentheses } from './output.ts';
 import { formulaOf, unprimedNames } from './parsed.ts';
-import { type Algorithm, allStatements, blocksOf, type Declaration, expressionsOf, type Statement, type Step, bodiesOf } from './tree.ts';
+import { type Algorithm, allStatements, blocksOf, bodiesOf, type Declaration, expressionsOf, type Statement, type Step } from './tree.ts';
 
 /** The variables that a step has assigned to so far, and where. */
 type Assigned = ReadonlyMap<string, Place>;

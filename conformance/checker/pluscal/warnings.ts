@@ -1,7 +1,7 @@
 /** The translation matches pcal.trans byte for byte, including its bugs. This file warns about them at their location in the algorithm. */
 import { allOf, formatLoc, type Loc, orUndefined, type Source, TlaError } from '../common/errors.ts';
 import { NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
-import { type ModuleReader, loadModule } from '../semantics/modules.ts';
+import { loadModule, type ModuleReader } from '../semantics/modules.ts';
 import { parseModules } from '../syntax/parser.ts';
 import { lostFairness, lostJumps, lostParameters } from './calls.ts';
 import { captures } from './captures.ts';

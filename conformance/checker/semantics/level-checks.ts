@@ -1,6 +1,6 @@
 /** SANY's level checks (Specifying Systems, 17.2), which reject ill-formed temporal formulas and double primes. */
 import type { Loc } from '../common/errors.ts';
-import { type ConstSym, calledBy, forEachChild, type OpSym, type VarSym, type X, type XOf, reachedFrom } from './ir.ts';
+import { type ConstSym, calledBy, forEachChild, type OpSym, reachedFrom, type VarSym, type X, type XOf } from './ir.ts';
 import { levelOf, levelOfOperator, primes } from './levels.ts';
 import { type Entry, LevelError, type Mistakes } from './scope.ts';
 

@@ -2,6 +2,7 @@
 import { formatLoc, type Loc, type Source, TlaError, withinStack, withOthers } from '../common/errors.ts';
 import { LENT, NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
 import type { InstanceOf, Module, Unit } from '../syntax/ast.ts';
+import { parseModule, parseModules } from '../syntax/parser.ts';
 import {
   asDefinition,
   type ConstSym,
@@ -18,9 +19,8 @@ import { checkLevels, checkSubstitutions } from './level-checks.ts';
 import { namesInOrder } from './names.ts';
 import { copied, type Instance, originOf, type Statement, written } from './origins.ts';
 import { type ResolveContext, Resolver } from './resolve.ts';
-import { definitionIn, type Entry, Mistakes, nativeEntries, paramSym, Scope, Unreadable, declareRecursive } from './scope.ts';
+import { declareRecursive, definitionIn, type Entry, Mistakes, nativeEntries, paramSym, Scope, Unreadable } from './scope.ts';
 import { Substitutions } from './substitutions.ts';
-import { parseModule, parseModules } from '../syntax/parser.ts';
 
 /** Returns the text of the module `name`, which the module in `from` refers to, or undefined if it is not found. */
 export type ModuleReader = (name: string, from: Source) => Source | undefined;

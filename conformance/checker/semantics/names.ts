@@ -4,7 +4,7 @@
  * their strings, each module after its imports.
  */
 import type { Module } from '../syntax/ast.ts';
-import { endOfComment, ESCAPES } from '../syntax/tokens.ts';
+import { ESCAPES, endOfComment } from '../syntax/tokens.ts';
 
 /** The parts of a module's text that affect the order. */
 interface Words {

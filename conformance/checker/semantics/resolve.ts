@@ -18,11 +18,13 @@ import { callers, type Instance } from './origins.ts';
 import {
   arityError,
   checkFields,
+  declareRecursive,
   definitionIn,
   type Entry,
   isOperator,
   lambda,
   nothing,
+  operatorIn,
   PRIMITIVES,
   paramSym,
   primitiveAsOperator,
@@ -30,8 +32,6 @@ import {
   Scope,
   unknown,
   withPrefix,
-  declareRecursive,
-  operatorIn,
 } from './scope.ts';
 import { labelled, selected, unsupportedName } from './subexpressions.ts';
 

@@ -1,5 +1,5 @@
 /** Edits the resolved form of a specification. Definitions that lead to an edit are copied, so the original stays as it was. */
-import { type Arg, type Binder, type Callee, calledBy, type OpSym, type OwnAction, type X, subexpressionsOf } from './ir.ts';
+import { type Arg, type Binder, type Callee, calledBy, type OpSym, type OwnAction, subexpressionsOf, type X } from './ir.ts';
 
 /** Returns the replacement of an expression, or undefined to keep it. */
 export type Edit = (x: X) => X | undefined;

@@ -2,9 +2,9 @@
 import { formatLoc, type Loc, type Source, TlaError } from '../common/errors.ts';
 import { NATIVE_MODULES, type NativeModule } from '../modules/index.ts';
 import type { Param } from '../syntax/ast.ts';
+import { operatorOfSymbol } from '../syntax/operators.ts';
 import { type Arg, type Callee, type ConstSym, definition, type OpSym, type ParamSym, passedOn, type VarSym, type X } from './ir.ts';
 import { isSameDefinition, written } from './origins.ts';
-import { operatorOfSymbol } from '../syntax/operators.ts';
 
 const OF_LOGIC = ['/\\', '\\/', '=>', '<=>', '~', '=', '/='];
 const OF_SETS = ['\\in', '\\notin', '\\subseteq', '\\cup', '\\cap', '\\', 'SUBSET', 'UNION', 'DOMAIN'];

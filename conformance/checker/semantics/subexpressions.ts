@@ -5,7 +5,7 @@
 import { TlaError } from '../common/errors.ts';
 import type { Expr, PathStep } from '../syntax/ast.ts';
 import { asWritten } from './chains.ts';
-import { type Arg, type Binder, forEachChild, type OpSym, type ParamSym, type X, type XOf, subexpressionsOf } from './ir.ts';
+import { type Arg, type Binder, forEachChild, type OpSym, type ParamSym, subexpressionsOf, type X, type XOf } from './ir.ts';
 import { arityError } from './scope.ts';
 
 /** The label of an expression. */
@@ -67,6 +67,8 @@ export function unsupportedName(name: string, loc: X['loc']): TlaError {
   return new TlaError('unsupported', `The subexpression name ${name} is not supported yet`, loc, 'subexpression names');
 }
 
+const SIDES: ReadonlyMap<string, number> = new Map(Object.entries({ '<<': 1, '>>': 2 }));
+
 function select(part: Part, step: PathStep, resolve: Resolve): Part | undefined {
   const { x } = part;
   const { via: _, isArm: __, ...rest } = part;
@@ -75,7 +77,7 @@ function select(part: Part, step: PathStep, resolve: Resolve): Part | undefined 
     const bound = 'syms' in x ? x.syms : bindersOf(x).flatMap((b) => b.syms);
     return bound.length === 0 || !('body' in x) ? undefined : given({ ...rest, x: x.body }, '!', bound, step, resolve);
   }
-  const place = /^\d+$/.test(step.name) ? Number(step.name) : step.name === '<<' ? 1 : step.name === '>>' ? 2 : undefined;
+  const place = /^\d+$/.test(step.name) ? Number(step.name) : SIDES.get(step.name);
   if (place !== undefined) {
     const arm = x.k === 'case' ? armsOf(x)[place - 1] : undefined;
     if (arm !== undefined) return { ...inner, x: arm, isArm: true };

@@ -3,7 +3,7 @@ import { type Loc, TlaError } from '../common/errors.ts';
 import type { Expr, InstanceOf } from '../syntax/ast.ts';
 import { type ConstSym, freeIn, type ParamSym, passedOn, type VarSym, withDefinitions, type X } from './ir.ts';
 import { type ResolveContext, Resolver } from './resolve.ts';
-import { arityOf, type Entry, isOperator, lambda, nothing, paramSym, Scope, operatorIn } from './scope.ts';
+import { arityOf, type Entry, isOperator, lambda, nothing, operatorIn, paramSym, type Scope } from './scope.ts';
 
 export class Substitutions {
   /** The declared names of the instantiated module that were read so far, with what replaces them. */

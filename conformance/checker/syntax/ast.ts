@@ -81,8 +81,7 @@ export type Expr = { readonly loc: Loc } & (
   | { readonly k: 'label'; readonly name: string; readonly params: readonly string[]; readonly body: Expr }
 );
 
-export type ExprKind = Expr['k'];
-export type ExprOf<K extends ExprKind> = Extract<Expr, { readonly k: K }>;
+export type ExprOf<K extends Expr['k']> = Extract<Expr, { readonly k: K }>;
 
 /** `x <- e` of INSTANCE ... WITH; `name` may be an operator symbol. */
 export interface Substitution {

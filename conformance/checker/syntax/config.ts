@@ -1,9 +1,10 @@
 /** Parses configuration files as TLC does. Any token is accepted as a definition's name, and an invalid name is later reported as undefined. */
+
+import { nth } from '../common/cast.ts';
 import { type Loc, type Source, TlaError } from '../common/errors.ts';
 import type { CfgName, CfgValue, Config } from './ast.ts';
 import { canonicalSymbol } from './operators.ts';
-import { endOfComment, refuseInvalidBytes, lengthOf } from './tokens.ts';
-import { nth } from '../common/cast.ts';
+import { endOfComment, lengthOf, refuseInvalidBytes } from './tokens.ts';
 
 // The tokens are those of TLA+: TLC uses the same lexer for both.
 

@@ -1,7 +1,7 @@
 /** Expressions: literals, other operands by the token that they begin with, and the operators between them. */
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { Expr, ExprOf, Unit } from './ast.ts';
-import { readFairness, BRACKETS } from './brackets.ts';
+import { BRACKETS, readFairness } from './brackets.ts';
 import { afterNames, isName, isOperator, readBounds, readNamed, readPattern, readPlacedName, readSymbolCall, takeWord } from './names.ts';
 import { type Operator, operatorOfSymbol } from './operators.ts';
 import {
@@ -20,7 +20,7 @@ import {
   tokenAt,
   written,
 } from './reader.ts';
-import { type Token, ESCAPES } from './tokens.ts';
+import { ESCAPES, type Token } from './tokens.ts';
 
 /** `12`, `\b101`, `\o17`, `\hFF` */
 export function valueOfNumber(text: string): bigint {

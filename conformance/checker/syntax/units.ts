@@ -1,6 +1,6 @@
 /** Modules, and the units that they consist of: declarations, definitions, instances, theorems with their proofs. */
 import { TlaError } from '../common/errors.ts';
-import { type Expr, type InstanceOf, type Module, type Param, type Substitution, type Unit, type Head } from './ast.ts';
+import type { Expr, Head, InstanceOf, Module, Param, Substitution, Unit } from './ast.ts';
 import {
   afterNames,
   beginsDefinition,

@@ -1,7 +1,7 @@
 /** Labels the actions of instantiated modules as TLC does: with the name of the imported operator and the location of the INSTANCE statement. */
 import { type Loc, orUndefined } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
-import { type OpSym, type X, calledBody, reachedFrom, subexpressionsOf } from '../semantics/ir.ts';
+import { calledBody, type OpSym, reachedFrom, subexpressionsOf, type X } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Unit } from '../syntax/ast.ts';

@@ -1,6 +1,6 @@
 /** Finds record fields whose author may have expected the value of a definition, as in `a == "x"` and `[a |-> 1]`. */
 import type { Loc } from '../common/errors.ts';
-import { forEachChild, type ResolvedModule, type X, type XOf, subexpressionsOf } from '../semantics/ir.ts';
+import { forEachChild, type ResolvedModule, subexpressionsOf, type X, type XOf } from '../semantics/ir.ts';
 
 type RecordExpression = XOf<'record' | 'recordSet'>;
 

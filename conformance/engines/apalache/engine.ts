@@ -3,9 +3,10 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type CfgName, type CfgValue, type Config, type ErrorClass, Heap, parseConfig, TlaError } from '../../checker/index.ts';
+import { stopwatch } from '../../support/index.ts';
 import { orUsageError, readTextFile } from '../../support/index-node.ts';
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../traces/index.ts';
-import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, type Question } from '../engine.ts';
+import { type Answer, type ByName, checksNamed, type Engine, EngineFailure, emptyAnswer, type Question } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
 import { shippedFolders } from '../shipped.ts';
 import { apalacheUnsoundness, withUnsoundness } from '../unsound.ts';
@@ -37,9 +38,8 @@ export async function apalacheEngine(path: string, options: ApalacheEngineOption
 }
 
 async function ask(program: Apalache, version: string, options: ByName, question: Question): Promise<Answer> {
-  const started = performance.now();
   const engine: ByName = { ...options, ...question.byName };
-  const seconds = (): number => (performance.now() - started) / 1000;
+  const seconds = stopwatch();
   try {
     const config = amended(parseConfig({ path: question.config, text: configOf(question, engine) }), engine);
     const { outcome, renamed, asserts } = await withScratch(({ folder }) => run(program, folder, engine, question, config, seconds));
@@ -48,7 +48,7 @@ async function ask(program: Apalache, version: string, options: ByName, question
     return { ...answerOf(outcome, { version, question, renamed, config, asserts }), ...kept, seconds: seconds() };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
-    return { ...nothing(version), verdict: 'error', message: error.message, error, seconds: seconds() };
+    return { ...emptyAnswer('apalache', version), verdict: 'error', message: error.message, error, seconds: seconds() };
   }
 }
 
@@ -114,27 +114,8 @@ interface Context {
   readonly asserts: boolean;
 }
 
-type Untimed = Omit<Answer, 'seconds'>;
-
-/** An empty answer, for the caller to fill in. */
-function nothing(version: string): Untimed {
-  return {
-    engine: 'apalache',
-    version,
-    verdict: 'incomplete',
-    property: undefined,
-    message: undefined,
-    error: undefined,
-    generated: undefined,
-    distinct: undefined,
-    depth: undefined,
-    complete: false,
-    trace: undefined,
-  };
-}
-
-function answerOf(outcome: CheckOutcome, context: Context): Untimed {
-  const answer = nothing(context.version);
+function answerOf(outcome: CheckOutcome, context: Context): Answer {
+  const answer = emptyAnswer('apalache', context.version);
   switch (outcome.kind) {
     case 'ok':
       return okAnswer(outcome, context);
@@ -161,7 +142,7 @@ function answerOf(outcome: CheckOutcome, context: Context): Untimed {
 function okAnswer(
   { length, reached }: Extract<CheckOutcome, { readonly kind: 'ok' }>,
   { version, question, config, asserts }: Context,
-): Untimed {
+): Answer {
   // Apalache reports a deadlock only if all behaviours of some length are stuck, so its silence does not rule one out.
   const deadlock = question.checkDeadlock ?? config.checkDeadlock ?? true;
   const unchecked = [...passedOver(config).unchecked, ...(asserts ? ['assertions'] : []), ...(deadlock ? ['deadlock'] : [])];
@@ -175,7 +156,7 @@ function okAnswer(
   const complete = unchecked.length === 0 && !random;
   const checks = unchecked.map((check) => check.replace(/^[A-Z]+/, (keyword) => keyword.toLowerCase()));
   const scope = { ...(random ? {} : { bound: length }), ...(unchecked.length === 0 ? {} : { unchecked: checks }) };
-  return { ...nothing(version), verdict: 'ok', message: notes.join('; '), depth: reached, complete, ...scope };
+  return { ...emptyAnswer('apalache', version), verdict: 'ok', message: notes.join('; '), depth: reached, complete, ...scope };
 }
 
 function counted(n: number, what: string): string {
@@ -183,7 +164,7 @@ function counted(n: number, what: string): string {
 }
 
 /** Builds the answer for a violation. It is inconclusive if Apalache ignored constraints, because the trace may then be outside the model. */
-function violated(answer: Untimed, trace: ApalacheTrace | undefined, context: Context): Untimed {
+function violated(answer: Answer, trace: ApalacheTrace | undefined, context: Context): Answer {
   const found = trace === undefined ? { trace: undefined, message: undefined } : readTrace(trace, context.renamed);
   const { widened } = passedOver(context.config);
   if (widened.length === 0) {
@@ -262,16 +243,9 @@ function keepBehaviours(folder: string, outcome: CheckOutcome, renamed: Renamed)
 }
 
 function behavioursOf(outcome: CheckOutcome): readonly ApalacheTrace[] {
-  switch (outcome.kind) {
-    case 'ok':
-      return outcome.examples;
-    case 'violation':
-      return [...outcome.examples, ...outcome.violations.map(({ trace }) => trace)];
-    case 'deadlock':
-      return [...outcome.examples, ...(outcome.trace === undefined ? [] : [outcome.trace])];
-    default:
-      return [];
-  }
+  if (outcome.kind === 'violation') return [...outcome.examples, ...outcome.violations.map(({ trace }) => trace)];
+  if (outcome.kind === 'deadlock' && outcome.trace !== undefined) return [...outcome.examples, outcome.trace];
+  return 'examples' in outcome ? outcome.examples : [];
 }
 
 /**

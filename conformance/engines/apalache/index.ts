@@ -64,26 +64,17 @@ export interface Apalache {
   parse(spec: string, options?: CommonOptions & RunOptions): Promise<Result<({ readonly kind: 'ok' } & Intermediate) | Unchecked>>;
 }
 
-/** The inputs of a command. */
-interface Task {
-  readonly spec: string;
-  readonly args: readonly string[];
-  readonly options: CheckOptions & RunOptions;
-  /** Whether to write the intermediate representation. */
-  readonly output?: boolean;
-}
-
 /**
  * Returns the API of an installed Apalache.
  * @param path the folder of an unpacked release, or the launcher `apalache-mc`
  */
 export function apalache(path: string, launch: LaunchOptions = {}): Apalache {
   const launcher = launcherOf(path);
-  const command = (name: string, { spec, args, options, output = false }: Task): Promise<Run> => {
+  const command = (name: string, spec: string, args: readonly string[], options: CheckOptions & RunOptions): Promise<Run> => {
     const files = (folder: string): readonly string[] => [
       ...contained(folder),
       ...configArgument(options, folder),
-      ...(output ? [outputTo(folder)] : []),
+      ...(name === 'typecheck' || name === 'parse' ? [outputTo(folder)] : []),
       specFile(folder, spec, options.libraries ?? []),
     ];
     return runApalache(launcher, (folder) => [name, ...args, ...files(folder)], { ...launch, ...options });
@@ -97,19 +88,19 @@ export function apalache(path: string, launch: LaunchOptions = {}): Apalache {
       return version;
     },
     async check(spec, options = {}) {
-      const run = await command('check', { spec, args: checkArguments(options), options });
+      const run = await command('check', spec, checkArguments(options), options);
       return resultOf(run, checkOutcome(run, options.length ?? DEFAULT_LENGTH, 'check'));
     },
     async simulate(spec, options = {}) {
-      const run = await command('simulate', { spec, args: simulateArguments(options), options });
+      const run = await command('simulate', spec, simulateArguments(options), options);
       return resultOf(run, checkOutcome(run, options.length ?? DEFAULT_LENGTH, 'simulate'));
     },
     async typecheck(spec, options = {}) {
-      const run = await command('typecheck', { spec, args: typecheckArguments(options), options, output: true });
+      const run = await command('typecheck', spec, typecheckArguments(options), options);
       return resultOf(run, withOutput(run, typecheckOutcome(run)));
     },
     async parse(spec, options = {}) {
-      const run = await command('parse', { spec, args: commonArguments(options), options, output: true });
+      const run = await command('parse', spec, commonArguments(options), options);
       return resultOf(run, withOutput(run, parseOutcome(run)));
     },
   };

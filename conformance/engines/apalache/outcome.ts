@@ -240,7 +240,7 @@ function violationsOf(run: Evidence, log: Log, files: readonly File[]): readonly
     if (kind === 'state' && trace.states !== Number(state) + 1)
       throw failure(run, `Apalache found an error in state ${state}, and wrote a trace of ${trace.states} states`);
     return {
-      kind: kind === 'action' ? 'action' : kind === 'trace' ? 'trace' : 'state',
+      kind: kind === 'action' || kind === 'trace' ? kind : 'state',
       state: Number(state),
       property: names.length === 1 ? names[0] : kind === 'state' ? names[Number(index)] : undefined,
       trace,

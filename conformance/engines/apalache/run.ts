@@ -119,7 +119,9 @@ export async function runApalache(
       if (stream === 'stdout') onLine?.(line);
     };
     const ended = await ofEngine('apalache', scratch.run(command, { limits, interrupted, onLine: keep }));
-    return { ...ended, ...lines, files: tracesIn(join(scratch.folder, RUN)), output: textOf(join(scratch.folder, OUTPUT)) };
+    const output = join(scratch.folder, OUTPUT);
+    const json = isRegularFile(output) ? readFileSync(output, 'utf8') : undefined;
+    return { ...ended, ...lines, files: tracesIn(join(scratch.folder, RUN)), output: json };
   });
 }
 
@@ -134,8 +136,4 @@ function tracesIn(folder: string): Evidence['files'] {
     return prefix === undefined ? [] : [{ name, order: Number(index) }];
   });
   return found.sort((a, b) => a.order - b.order).map(({ name }) => ({ name, text: readFileSync(join(folder, name), 'utf8') }));
-}
-
-function textOf(path: string): string | undefined {
-  return isRegularFile(path) ? readFileSync(path, 'utf8') : undefined;
 }

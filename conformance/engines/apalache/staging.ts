@@ -1,9 +1,9 @@
 /** Writes a model to a temporary folder, in a form that Apalache accepts. */
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type Config, loadModule, orUndefined, type ResolvedModule, type Source } from '../../checker/index.ts';
+import { type Config, orUndefined, type ResolvedModule } from '../../checker/index.ts';
 import type { ByName, Question } from '../engine.ts';
-import { moduleReader, sourceOf } from '../sources.ts';
+import { readModules } from '../sources.ts';
 import type { DeclaredTypes } from './types.ts';
 import { withoutUnused, wordsOf } from './unused.ts';
 
@@ -20,19 +20,11 @@ export function stageModules(
   { cinit = '' }: ByName,
 ): Staged & { readonly asserts: boolean } {
   const { spec, libraries } = question;
-  const root = sourceOf(spec);
-  const find = moduleReader(question);
-  const sources = new Map<string, Source>(root && [[spec, root]]);
-  const read: typeof find = (name, from) => {
-    const found = find(name, from);
-    if (found !== undefined) sources.set(found.path, found);
-    return found;
-  };
-  const module = root && orUndefined(() => loadModule(root, read));
+  const { sources, module } = readModules(question);
   const { specification, init, next, invariants, assignments, replacements } = config;
   const named = [specification, init, next, ...invariants, ...assignments, ...replacements].flatMap((one) => one?.name ?? []);
-  const copies = module && orUndefined(() => withoutUnused([...sources.values()], [cinit, ...named, ...replacements.map(({ by }) => by)]));
-  const asserts = (copies ?? [...sources.values()]).some(({ text }) => wordsOf(text).includes('Assert'));
+  const copies = module && orUndefined(() => withoutUnused(sources, [cinit, ...named, ...replacements.map(({ by }) => by)]));
+  const asserts = (copies ?? sources).some(({ text }) => wordsOf(text).includes('Assert'));
   if (copies === undefined) return { spec, libraries, module, asserts };
   for (const { path, text } of copies) writeFileSync(join(folder, basename(path)), text);
   return { spec: join(folder, basename(spec)), libraries: [dirname(spec), ...libraries], module, asserts };

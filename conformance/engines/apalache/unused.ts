@@ -46,7 +46,9 @@ function partsOf(source: Source): readonly Part[] {
   const parts: Part[] = [];
   for (const unit of parseModules(source).flatMap(({ units }) => units)) {
     const { line, col, endLine, endCol } = unit.loc;
-    const [above, start, end] = [parts.at(-1)?.end ?? 0, offset(line, col), offset(endLine, endCol)];
+    const above = parts.at(-1)?.end ?? 0;
+    const start = offset(line, col);
+    const end = offset(endLine, endCol);
     const optional =
       'nameLoc' in unit && /^\w+$/.test(unit.name) && !IMPLICIT.test(unit.name) && !source.text.slice(above, end).includes('@typeAlias');
     parts.push({ name: optional ? unit.name : undefined, above, start, end });

@@ -14,9 +14,10 @@ import {
   vacuityWarnings,
   whole,
 } from '../../checker/index.ts';
+import { stopwatch } from '../../support/index.ts';
 import { outOfMemory, packageOf, readText, stackOverflow, writeWhole } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
-import { type Answer, type Engine, EngineFailure, type ModelSources, type Question, type ReadModel } from '../engine.ts';
+import { type Answer, type Engine, EngineFailure, emptyAnswer, type ModelSources, type Question, type ReadModel } from '../engine.ts';
 import { answerOf, itfTraceOf } from './answer.ts';
 import { checkInParallel } from './check.ts';
 import { makeModel, moduleReader } from './load.ts';
@@ -36,10 +37,9 @@ export function embeddedEngine(): Engine {
 class Stopped extends Error {}
 
 async function check(question: Question, version: string): Promise<Answer> {
-  const started = performance.now();
   let last: Progress | undefined;
   let known: Model | undefined;
-  const seconds = (): number => (performance.now() - started) / 1000;
+  const seconds = stopwatch();
   const onProgress = (progress: Progress): void => {
     last = progress;
     question.onProgress?.(progress);
@@ -70,7 +70,7 @@ async function check(question: Question, version: string): Promise<Answer> {
     if (!(wrong instanceof TlaError))
       throw new EngineFailure('embedded', error instanceof Error ? `${error.name}: ${error.message}` : String(error), '', error);
     const counts = { generated: last?.generated, distinct: last?.distinct, depth: last?.depth };
-    return { ...UNFINISHED, ...counts, version, verdict: 'error', message: wrong.message, error: wrong, seconds: seconds() };
+    return { ...emptyAnswer('embedded', version), ...counts, verdict: 'error', message: wrong.message, error: wrong, seconds: seconds() };
   }
 }
 
@@ -118,14 +118,12 @@ function keepBehaviours(heap: Heap, { behaviours, simulation, message }: Simulat
   return behaviours.length;
 }
 
-const UNFINISHED = { engine: 'embedded', property: undefined, complete: false, trace: undefined } as const;
-
 /** The answer of a search that was stopped early. @param last its last progress report */
 export function stoppedAnswer(version: string, message: string, last: Progress | undefined): Answer {
   const { generated = 0, distinct = 0, depth = 0, queue = 0, seconds = 0 } = last ?? {};
   const search = { queue, initial: 0, memory: { visited: 0, frontier: 0, values: 0, disk: 0 }, collisionProbability: 0 };
   const counts = { generated, distinct, depth, actions: [] };
-  return { ...UNFINISHED, ...counts, version, verdict: 'incomplete', message, error: undefined, seconds, search };
+  return { ...emptyAnswer('embedded', version), ...counts, message, seconds, search };
 }
 
 function tooDeep(model: Model | undefined): TlaError {

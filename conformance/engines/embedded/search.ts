@@ -4,6 +4,7 @@
  */
 import {
   behaviourOf,
+  type CheckResult,
   type Counted,
   ENDED,
   type Explored,
@@ -12,19 +13,19 @@ import {
   limitReached,
   mergeCoverage,
   type Program,
+  type Progress,
   reachedNextLevel,
+  resultOf,
   type SearchOptions,
   type Stop,
   type Trace,
   traceOf,
-  type CheckResult,
-  type Progress,
-  resultOf,
 } from '../../checker/index.ts';
 import { dismissHelper, type Helper, hearHelper, startHelper } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { type CheckpointHead, restoreCheckpointStates, type SearchParts, saveCheckpoint } from './checkpoint.ts';
 import { reserveQueue } from './queue.ts';
+import { unpackStop, unpackThrown } from './runs.ts';
 import { reserveStates } from './states.ts';
 import {
   awaitLeaving,
@@ -40,7 +41,6 @@ import {
   type WorkerReport,
   type WorkerStart,
 } from './worker.ts';
-import { unpackStop, unpackThrown } from './runs.ts';
 
 /** The memory budget, in bytes. */
 export interface Budget {

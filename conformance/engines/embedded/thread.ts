@@ -2,8 +2,8 @@
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { auditOf, compileProgram, type Gate, Heap, type Model, type Program, permutationsOf, Watch } from '../../checker/index.ts';
 import { modelAgain } from './load.ts';
-import { JOINED, LEFT, OVER, READY, SearchWorker, STOPPED, temporalText, type WorkerMessage, type WorkerStart } from './worker.ts';
 import { packStop, packThrown } from './runs.ts';
+import { JOINED, LEFT, OVER, READY, SearchWorker, STOPPED, temporalText, type WorkerMessage, type WorkerStart } from './worker.ts';
 
 const { start, port }: { readonly start: WorkerStart; readonly port: MessagePort } = workerData;
 const { sources, shared } = start;

@@ -21,8 +21,8 @@ import {
 } from '../../checker/index.ts';
 import type { ModelSources } from '../engine.ts';
 import { type Block, type SharedQueue, WorkQueue } from './queue.ts';
+import type { Packed, PackedThrown } from './runs.ts';
 import { KnownStates, type SharedStates } from './states.ts';
-import { type Packed, type PackedThrown } from './runs.ts';
 
 /** The buffers that the threads of a search share. */
 export interface SharedSearch {

@@ -49,13 +49,9 @@ export interface RunOptions {
 
 /** A program could not be started. */
 export class CannotStart extends Error {
-  /** The system's code, such as ENOENT. */
-  readonly code: string;
-
   constructor(program: string, code: string, message: string) {
     super(code === 'ENOENT' ? `${program} cannot be started: there is no such program` : `${program} cannot be started: ${message}`);
     this.name = 'CannotStart';
-    this.code = code;
   }
 }
 
@@ -105,6 +101,7 @@ class Guarded implements Scratch {
   private readonly guard: ChildProcess;
   private readonly gone: Promise<void>;
   private cut: Cut | undefined;
+  private written = 0;
   private hear: (message: FromGuard) => void = () => {};
 
   constructor() {
@@ -203,8 +200,6 @@ class Guarded implements Scratch {
     lines.close();
     await closed;
   }
-
-  private written = 0;
 }
 
 /** Applies changes to this process's environment, and removes the variables that would affect a child Node process. */

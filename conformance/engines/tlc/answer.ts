@@ -115,7 +115,8 @@ function counterexample(t: Transcript, { state, message }: Conclusion, model: Mo
 function assembled(question: Question, run: Run, version: string, found: Conclusion, trace: Answer['trace']): Answer {
   const { transcript: t, ended } = run;
   const { verdict, property, message, error } = found;
-  const { simulate, seed, workers = 1 } = question;
+  const { simulate, workers = 1 } = question;
+  const { seed } = simulate ?? question;
   const last = (verdict === 'incomplete' || simulate !== undefined) && t.stats === undefined ? t.progress : undefined;
   // Release 1.7.4 does not count behaviours. Each of its workers makes the requested number.
   const runs = t.simulated?.runs ?? (verdict === 'ok' && isRelease17(t) ? simulate && simulate.runs * workers : undefined);
@@ -135,7 +136,7 @@ function assembled(question: Question, run: Run, version: string, found: Conclus
     seconds: ended.seconds,
     trace,
     ...(t.actions === undefined ? {} : { actions: t.actions }),
-    ...(simulate === undefined ? (seed === undefined ? {} : { seed }) : { seed: simulate.seed }),
+    ...(seed === undefined ? {} : { seed }),
     ...(runs === undefined ? {} : { runs }),
     warnings: t.warnings,
     ...(ended.exit === undefined ? {} : { exit: ended.exit }),

@@ -4,6 +4,7 @@
  */
 
 import { Analysis, type Model, usageError, usesChance, usesRegisters, type X } from '../../checker/index.ts';
+import { stopwatch } from '../../support/index.ts';
 import { lockstepCommand } from '../../support/index-node.ts';
 import { type Answer, EngineFailure, type Question, type ServerAddress } from '../engine.ts';
 import { withScratch } from '../process/guarded.ts';
@@ -24,8 +25,7 @@ export async function checkDistributed(tlc: Installed, asked: Question, address:
     throw usageError(["TLC's distributed mode cannot check this model:", ...unsupported.map((why) => `  ${why}`)].join('\n'));
   // The time limit applies to all runs together.
   const { timeLimit = Number.POSITIVE_INFINITY, ...unlimited } = asked;
-  const started = performance.now();
-  const seconds = (): number => (performance.now() - started) / 1000;
+  const seconds = stopwatch();
   const question = { ...unlimited, interrupted: () => seconds() >= timeLimit || asked.interrupted?.() === true };
   const answer = await search(tlc, question, address, model);
   const late = answer.verdict === 'incomplete' && seconds() >= timeLimit;

@@ -14,8 +14,6 @@ export interface TlcOptions {
   readonly java: string;
   /** A class path: `tla2tools.jar`, or several entries with the system's separator, `*` included. */
   readonly classPath: string;
-  /** The size of the Java heap in megabytes. By default, Java chooses. */
-  readonly heap?: number;
 }
 
 /** The properties of an installed TLC. */
@@ -78,7 +76,6 @@ export function librariesOf(question: Pick<Question, 'spec' | 'libraries'>): rea
 export function javaOptions(tlc: TlcOptions, scratch: string, libraries: readonly string[]): readonly string[] {
   return [
     '-XX:+UseParallelGC',
-    ...(tlc.heap === undefined ? [] : [`-Xmx${tlc.heap}m`]),
     // Otherwise Java would write its performance data and its crash report outside the scratch folder.
     '-XX:-UsePerfData',
     `-XX:ErrorFile=${join(scratch, 'crash.log')}`,

@@ -1,6 +1,7 @@
 /** Collects TLC's messages during a run. answer.ts interprets them. */
 
 import type { Coverage, Progress } from '../../checker/index.ts';
+import { stopwatch } from '../../support/index.ts';
 
 /** A state of a counterexample: `<Step(p1,2) line 11, col 3 to ...>` and TLA+ text. */
 export interface PrintedState {
@@ -34,17 +35,13 @@ const PARSER_ROUTINE = /^(Parsing file|Parsing module|Semantic processing of mod
 
 export class Transcript implements Listener {
   version: string | undefined;
-  started = false;
-  finished = false;
-  success = false;
-  simulating = false;
   stats: { readonly generated: number; readonly distinct: number; readonly queue: number } | undefined;
   depth: number | undefined;
   /** The number of distinct initial states. */
   initial: number | undefined;
   /** The number of initial states, including duplicates. */
   initialGenerated: number | undefined;
-  simulated: { readonly generated: number; readonly seed: number; readonly runs: number | undefined } | undefined;
+  simulated: { readonly generated: number; readonly runs: number | undefined } | undefined;
   progress: Progress | undefined;
   ending: Ending | undefined;
   actions: Coverage[] | undefined;
@@ -60,21 +57,34 @@ export class Transcript implements Listener {
   readonly modules: Map<string, string> = new Map();
 
   private readonly options: TranscriptOptions;
-  private readonly began: number = performance.now();
-  private parsing = false;
+  private readonly seconds = stopwatch();
+  /** The codes of the messages so far. */
+  private readonly codes = new Set<number>();
   private runs: number | undefined;
 
   constructor(options: TranscriptOptions = {}) {
     this.options = options;
   }
 
+  get finished(): boolean {
+    return this.codes.has(CODE.finished);
+  }
+
+  get success(): boolean {
+    return this.codes.has(CODE.success);
+  }
+
+  get simulating(): boolean {
+    return this.codes.has(CODE.simulationMode) || this.codes.has(CODE.progressSimulation);
+  }
+
   line(text: string): void {
     const file = PARSED_FILE.exec(text);
     if (file?.[2] !== undefined) this.modules.set(file[2], `${file[1] ?? ''}${file[2]}.tla`);
     // The parser prints before TLC's start message, and the specification after it.
-    if (this.parsing) {
+    if (this.codes.has(CODE.parsing) && !this.codes.has(CODE.parsed)) {
       if (!PARSER_ROUTINE.test(text)) this.parser.push(text);
-    } else if (this.started) this.options.onPrint?.(text);
+    } else if (this.codes.has(CODE.starting)) this.options.onPrint?.(text);
   }
 
   message(message: Message): void {
@@ -84,6 +94,7 @@ export class Transcript implements Listener {
       this.wrong = `message ${message.code} comes after the end`;
       return;
     }
+    this.codes.add(message.code);
     this.take(message);
     if (message.kind === CLASS.warning) this.warnings.push(message.text.trim());
     if (message.kind !== CLASS.error && message.kind !== CLASS.bug) return;
@@ -95,24 +106,6 @@ export class Transcript implements Listener {
     switch (code) {
       case CODE.version:
         this.version = /^TLC2 Version (.+)$/m.exec(text)?.[1];
-        return;
-      case CODE.parsing:
-        this.parsing = true;
-        return;
-      case CODE.parsed:
-        this.parsing = false;
-        return;
-      case CODE.starting:
-        this.started = true;
-        return;
-      case CODE.simulationMode:
-        this.simulating = true;
-        return;
-      case CODE.finished:
-        this.finished = true;
-        return;
-      case CODE.success:
-        this.success = true;
         return;
       case CODE.state:
         return this.state(message);
@@ -127,8 +120,38 @@ export class Transcript implements Listener {
         return;
       case CODE.coverageAction:
         return this.action(message);
-      default:
-        return this.count(message);
+      case CODE.initial:
+        [this.initial] = this.numbers(message, INITIAL);
+        this.initialGenerated = this.initial;
+        return;
+      case CODE.initialOfMany:
+        [this.initialGenerated, this.initial] = this.numbers(message, INITIAL_OF_MANY);
+        return;
+      case CODE.depth:
+        [this.depth] = this.numbers(message, DEPTH);
+        return;
+      case CODE.stats: {
+        const [generated = 0, distinct = 0, queue = 0] = this.numbers(message, STATS);
+        this.stats = { generated, distinct, queue };
+        return;
+      }
+      case CODE.progress: {
+        const [depth = 0, generated = 0, distinct = 0, queue = 0] = this.numbers(message, PROGRESS);
+        this.tell({ generated, distinct, depth, queue });
+        return;
+      }
+      case CODE.progressSimulation: {
+        const [runs = -1, generated = 0] = this.numbers(message, SIMULATION_PROGRESS);
+        this.runs = runs < 0 ? undefined : runs;
+        // A simulation reports no other counts.
+        this.progress = { generated, distinct: 0, depth: 0, queue: 0, seconds: this.seconds() };
+        return;
+      }
+      case CODE.statsSimulation: {
+        const [generated = 0] = this.numbers(message, SIMULATION);
+        this.simulated = { generated, runs: this.runs };
+        return;
+      }
     }
   }
 
@@ -156,53 +179,10 @@ export class Transcript implements Listener {
     else this.actions[this.actions.indexOf(before)] = sum;
   }
 
-  /** Handles the messages that contain counts. */
-  private count(message: Message): void {
-    switch (message.code) {
-      case CODE.initial:
-        [this.initial] = this.numbers(message, INITIAL);
-        this.initialGenerated = this.initial;
-        return;
-      case CODE.initialOfMany:
-        [this.initialGenerated, this.initial] = this.numbers(message, INITIAL_OF_MANY);
-        return;
-      case CODE.depth:
-        [this.depth] = this.numbers(message, DEPTH);
-        return;
-      case CODE.stats: {
-        const [generated = 0, distinct = 0, queue = 0] = this.numbers(message, STATS);
-        this.stats = { generated, distinct, queue };
-        return;
-      }
-      case CODE.progress: {
-        const [depth = 0, generated = 0, distinct = 0, queue = 0] = this.numbers(message, PROGRESS);
-        this.tell({ generated, distinct, depth, queue });
-        return;
-      }
-      case CODE.progressSimulation: {
-        const [runs = -1, generated = 0] = this.numbers(message, SIMULATION_PROGRESS);
-        this.simulating = true;
-        this.runs = runs < 0 ? undefined : runs;
-        // A simulation reports no other counts.
-        this.progress = { generated, distinct: 0, depth: 0, queue: 0, seconds: this.seconds() };
-        return;
-      }
-      case CODE.statsSimulation: {
-        const [generated = 0, seed = 0] = this.numbers(message, SIMULATION);
-        this.simulated = { generated, seed, runs: this.runs };
-        return;
-      }
-    }
-  }
-
   private tell(counts: Omit<Progress, 'seconds'>): void {
     if (this.wrong !== undefined) return;
     this.progress = { ...counts, seconds: this.seconds() };
     this.options.onProgress?.(this.progress);
-  }
-
-  private seconds(): number {
-    return (performance.now() - this.began) / 1000;
   }
 
   private numbers(message: Message, pattern: RegExp): readonly number[] {

@@ -1,7 +1,7 @@
 /** The counterexamples of `lockstep tlc` for temporal properties. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Folder } from './support.ts';
 import { checkModel, loadModel } from '../../../conformance/checker/published.ts';
+import { Folder } from './support.ts';
 
 const MODULE = `---- MODULE Yard ----
 EXTENDS Integers, TLC

@@ -1,7 +1,7 @@
 /** Takes single steps from any state that it has seen. It evaluates one move and checks one successor, which is far cheaper than expanding the state. */
 import type { Program, Sink } from '../../compile/program/program.ts';
-import type { Move } from './moves.ts';
 import { all } from '../expand.ts';
+import type { Move } from './moves.ts';
 
 /** A state, and the action instance that led to it. That is -1 for an initial state. */
 export interface Arrival {

@@ -1,14 +1,12 @@
 /** Compares the fingerprints under SYMMETRY and VIEW with their definition: permute all values, choose the least state, and take its view. */
 import { describe, expect, it } from 'vitest';
-import type { Shape } from '../../../../conformance/checker/compile/runtime/layout.ts';
+import { ATOM, layoutOf, type Shape } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { Search } from '../../../../conformance/checker/explore/bfs.ts';
 import type { Witness } from '../../../../conformance/checker/explore/expand.ts';
 import { Canonical } from '../../../../conformance/checker/explore/symmetry.ts';
 import {
-  ATOM,
   compileProgram,
   type Layout,
-  layoutOf,
   type Permutation,
   type Program,
   permutationsOf,

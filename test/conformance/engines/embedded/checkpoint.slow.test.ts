@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ATOM, layoutOf } from '../../../../conformance/checker/index.ts';
+import { ATOM, layoutOf } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { checkModel } from '../../../../conformance/checker/published.ts';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
 import { unpack } from '../../../compat/stored/pack.ts';

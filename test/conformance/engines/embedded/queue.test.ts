@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { ATOM, layoutOf } from '../../../../conformance/checker/index.ts';
+import { ATOM, layoutOf } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { Heap } from '../../../../conformance/checker/published.ts';
 import { type Block, reserveQueue, type SharedQueue, WorkQueue } from '../../../../conformance/engines/embedded/queue.ts';
 

@@ -1,6 +1,7 @@
 /** A random simulation gives the same result with any number of threads. */
 import { describe, expect, it } from 'vitest';
-import { ATOM, layoutOf, learnShape, type Run } from '../../../../conformance/checker/index.ts';
+import { ATOM, layoutOf, learnShape } from '../../../../conformance/checker/compile/runtime/layout.ts';
+import type { Run } from '../../../../conformance/checker/index.ts';
 import {
   type ActionLabel,
   Heap,
@@ -254,7 +255,7 @@ it('a counterexample survives being copied to another thread', () => {
     states: [[heap.str('state 0')], [heap.str('state 1')]],
     fingerprints: Int32Array.of(1, 2, 3, 4),
     prints: [],
-    end: { verdict: 'liveness', message: 'Property P is violated', property: 'P', error: undefined, trace: traceIn(heap) },
+    end: { verdict: 'liveness', message: 'Property P is violated', property: 'P', trace: traceIn(heap) },
     enough: false,
     thrown: undefined,
   });
