@@ -25,9 +25,9 @@ import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
 import { beginShare } from '../shared/shards.ts';
-import { about, errorRow, type Job } from './check-folder-job.ts';
-import { judgeVacuity } from './check-folder-vacuity.ts';
-import type { CheckFlags } from './check-task.ts';
+import { about, errorRow, type Job } from '../../workflows/check/folder-job.ts';
+import { judgeVacuity } from '../../workflows/check/vacuity.ts';
+import type { CheckFlags } from '../../workflows/check/task.ts';
 
 /** The options of `check` that apply to each model of a folder. */
 const FOR_EACH_MODEL: readonly string[] = [
@@ -149,7 +149,7 @@ async function runJobs({ io }: Host, jobs: readonly Job[], threads: number, flag
   };
   setFlagsFromString(OPTIMIZE_LATER_STILL);
   const line = flags.quiet === true ? undefined : statusLine(io, progress);
-  const pool = { module: new URL('./check-folder-job.ts', import.meta.url), size: threads, interrupted: () => io.interrupted() };
+  const pool = { module: new URL('../../workflows/check/folder-job.ts', import.meta.url), size: threads, interrupted: () => io.interrupted() };
   const isOutOfMemory = memoryLimit(running, flags.memory);
   try {
     await runInPool(jobs, pool, async (worker: PoolWorker<Job, number, Row>, job) => {

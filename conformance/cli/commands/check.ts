@@ -48,8 +48,8 @@ import {
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { beginShare, type KeepShare, shardOption } from '../shared/shards.ts';
-import { withInnerNames } from './check-names.ts';
-import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task, TLC_PORT, taskInputs } from './check-task.ts';
+import { withInnerNames } from '../../workflows/check/names.ts';
+import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task, TLC_PORT, taskInputs } from '../../workflows/check/task.ts';
 import { refuseTlcOptions } from './tlc-options.ts';
 
 export function registerCheck(program: Command, host: Host): void {
@@ -193,7 +193,7 @@ async function check(host: Host, spec: string, given: CheckFlags, cache: ResultC
       else checkFolder(io.cwd, flags.traceOut);
     }
     // The code for TLC and Apalache is only loaded when it is needed.
-    task = own ? await embeddedTask(host, spec, flags) : await (await import('./check-external.ts')).externalTask(host, spec, flags);
+    task = own ? await embeddedTask(host, spec, flags) : await (await import('../../workflows/check/external.ts')).externalTask(host, spec, flags);
     for (const warning of task.warnings ?? []) io.err(`Warning: ${warning}\n`);
     const models = [{ spec, config: flags.config }];
     const keepShare = await beginShare(host, flags.shard, (find) => [find.readByModels(io.cwd, models, flags.library)]);

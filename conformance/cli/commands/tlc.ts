@@ -5,14 +5,14 @@ import type { Command } from 'commander';
 import { anySeed } from '../../support/index.ts';
 import { lockstepCommand } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { CODE, exitOf } from '../tlc/codes.ts';
-import { deepenAsTlc } from '../tlc/deepening.ts';
-import { prepareOutputs } from '../tlc/dump.ts';
-import { duration, Messages, moment, Refused } from '../tlc/messages.ts';
-import { readTlcCommand, type TlcCommand, WrongCommandLine } from '../tlc/options.ts';
-import { readForTlc } from '../tlc/reading.ts';
-import { type Asked, printer, searchAsTlc, tellWarnings } from '../tlc/search.ts';
-import { simulateAsTlc } from '../tlc/simulation.ts';
+import { CODE, exitOf } from '../../workflows/tlc/codes.ts';
+import { deepenAsTlc } from '../../workflows/tlc/deepening.ts';
+import { prepareOutputs } from '../../workflows/tlc/dump.ts';
+import { duration, Messages, moment, Refused } from '../../workflows/tlc/messages.ts';
+import { readTlcCommand, type TlcCommand, WrongCommandLine } from '../../workflows/tlc/options.ts';
+import { readForTlc } from '../../workflows/tlc/reading.ts';
+import { type Asked, printer, searchAsTlc, tellWarnings } from '../../workflows/tlc/search.ts';
+import { simulateAsTlc } from '../../workflows/tlc/simulation.ts';
 
 export function registerTlc(program: Command, host: Host): void {
   program

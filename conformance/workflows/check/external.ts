@@ -9,8 +9,8 @@ import { ENGINE_TITLES, namedSubject, type Parts } from '../../runner/index.ts';
 import { configurationFile, findModel, manifestLibraries, type SpecFiles, shownPlace, withShownPlace } from '../../runner/index-node.ts';
 import { anySeed, DEPTH } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
-import type { Host } from '../shared/host.ts';
-import { type CheckFlags, type Task, TLC_PORT } from './check-task.ts';
+import type { Host } from '../../cli/shared/host.ts';
+import { type CheckFlags, type Task, TLC_PORT } from './task.ts';
 
 /** The options that Apalache takes directly. With any of them, it needs no configuration. */
 const BY_NAME = ['cinit', 'init', 'next', 'inv', 'features'] as const satisfies readonly (keyof ByName)[];

@@ -1,6 +1,6 @@
 /** Line breaks in long values. The expected strings are TLC's output. */
 import { expect, it } from 'vitest';
-import { layout } from '../../../conformance/cli/tlc/layout.ts';
+import { layout } from '../../../../conformance/workflows/tlc/layout.ts';
 
 const others = 'desert |-> 1000000, ocean |-> 1000000, other |-> 1000000, more |-> 0]';
 const broken = (first: string): string => `[ ${first},\n  desert |-> 1000000,\n  ocean |-> 1000000,\n  other |-> 1000000,\n  more |-> 0 ]`;

@@ -17,7 +17,7 @@ import type { ModelSources, ReadModel } from '../../engines/index.ts';
 import { allowEffects, makeModel, movedConfig, remembering, translationFaults } from '../../engines/index-node.ts';
 import { configWithin, findModule } from '../../runner/index-node.ts';
 import { isFile, isFolder, isPipe, readText } from '../../support/index-node.ts';
-import type { Host } from '../shared/host.ts';
+import type { Host } from '../../cli/shared/host.ts';
 import { CODE, CONFIG_NOT_FOUND, configSyntaxCode, modelCode } from './codes.ts';
 import { located, type Messages, moment, Refused } from './messages.ts';
 import type { TlcCommand } from './options.ts';

@@ -2,9 +2,9 @@
 import type { Answer } from '../../engines/index.ts';
 import { type Subject, vacuityOf } from '../../runner/index.ts';
 import type { ConfigModel } from '../../runner/index-node.ts';
-import type { Row } from '../print/check-folder.ts';
-import { vacuityProblem } from '../print/check-vacuity.ts';
-import { EXIT } from '../shared/host.ts';
+import type { Row } from '../../cli/print/check-folder.ts';
+import { vacuityProblem } from '../../cli/print/check-vacuity.ts';
+import { EXIT } from '../../cli/shared/host.ts';
 
 /** A warning keeps its `parts` only if another model may make up for it. An `expect vacuous` comment that is wrong gets a warning too. */
 export function vacuityOfModel({ vacuous = [], expectation }: ConfigModel, answer: Answer, subject: Subject): Row['warnings'] {

@@ -20,7 +20,7 @@ import {
 import type { ReadModel } from '../../engines/index.ts';
 import { checkInParallel, type ParallelOptions, whyAlone, whyInMemory } from '../../engines/index-node.ts';
 import { checkWritable, Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import { EXIT, type Host } from '../../cli/shared/host.ts';
 import { type Telling, tellFormula, tellVerdict, tellViolation } from './answer.ts';
 import { Behaviours, type Mode } from './behaviour.ts';
 import { CODE, exitOf, modelCode } from './codes.ts';

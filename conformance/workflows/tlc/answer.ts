@@ -12,7 +12,7 @@ import {
   type TlaError,
   type Trace,
 } from '../../checker/index.ts';
-import { EXIT } from '../shared/host.ts';
+import { EXIT } from '../../cli/shared/host.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE, evaluationCode, exitOf } from './codes.ts';
 import { located, type Messages } from './messages.ts';

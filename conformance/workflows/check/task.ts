@@ -8,7 +8,7 @@ import { type Parts, refuseMisspelledOverrides, type Subject, subjectOf } from '
 import { findModel, modelInputs, recordedStates, type SpecFiles, type SpecOptions } from '../../runner/index-node.ts';
 import { DEPTH } from '../../support/index.ts';
 import { buildInputs, checkWritable, type Inputs, inputsOf, randomShare, type Shard, shellLine } from '../../support/index-node.ts';
-import type { Host } from '../shared/host.ts';
+import type { Host } from '../../cli/shared/host.ts';
 
 /** The default port of TLC's server. */
 export const TLC_PORT = 10_997;

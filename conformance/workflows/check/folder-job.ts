@@ -19,12 +19,12 @@ import {
   wrongVerdict,
 } from '../../runner/index-node.ts';
 import { type JobContext, ResultCache, shellLine } from '../../support/index-node.ts';
-import { answerDocument } from '../print/check.ts';
-import { checkReport } from '../print/check-findings.ts';
-import type { Row } from '../print/check-folder.ts';
-import { EXIT } from '../shared/host.ts';
-import { vacuityOfModel } from './check-folder-vacuity.ts';
-import { type CheckFlags, embeddedTask, type Task, taskInputs } from './check-task.ts';
+import { answerDocument } from '../../cli/print/check.ts';
+import { checkReport } from '../../cli/print/check-findings.ts';
+import type { Row } from '../../cli/print/check-folder.ts';
+import { EXIT } from '../../cli/shared/host.ts';
+import { vacuityOfModel } from './vacuity.ts';
+import { type CheckFlags, embeddedTask, type Task, taskInputs } from './task.ts';
 
 export interface Job {
   readonly cwd: string;
