@@ -33,3 +33,4 @@ export type { ReviewWatcher } from './review/request.ts';
 export { type ActionChange, changesOf, type Review, type ReviewVerdict, runReview, verdictOf } from './review/run-node.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
 export { CHOICES_COMMENT, generateTypes } from './tla-to-ts/emit.ts';
+export { runAsTlc } from './tlc/run.ts';

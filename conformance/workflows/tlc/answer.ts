@@ -1,8 +1,8 @@
 /** Prints the verdict of a search, and returns TLC's exit code for it. */
+
 import {
   aliased,
   type CheckResult,
-  type Failure,
   failureIn,
   isInitialSet,
   isViolatedByCycles,
@@ -12,19 +12,35 @@ import {
   type TlaError,
   type Trace,
 } from '../../checker/index.ts';
-import { EXIT } from '../../cli/shared/host.ts';
+import type { ReadModel } from '../../engines/index.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE, evaluationCode, exitOf } from './codes.ts';
 import { located, type Messages } from './messages.ts';
+import type { TlcCommand } from './options.ts';
+import { writeTrace } from './trace-files.ts';
 
-/** Everything that is needed to print a verdict. */
-export interface Telling {
-  readonly model: Model;
+export interface TlcIo {
+  readonly cwd: string;
+  out(text: string): void;
+  interrupted(): boolean;
+}
+
+/** A loaded model, with the settings and the printers of the run. */
+export interface TlcRun extends ReadModel {
+  readonly io: TlcIo;
+  readonly command: TlcCommand;
   readonly messages: Messages;
   readonly behaviours: Behaviours;
-  /** Called after a trace is printed. @param isSaved whether `-dumpTrace` applies to it */
-  readonly onTrace: (trace: Trace, isSaved?: boolean) => void;
+  /** The options that every kind of search passes to the engine. */
+  readonly options: { readonly seed: number; readonly checkDeadlock?: boolean; readonly onPrint: (text: string) => void };
+  /** Whether the time limit of `-Dtlc2.TLC.stopAfter` has passed. */
+  readonly isLate: () => boolean;
+  /** Called after a counterexample is printed and saved. */
+  readonly onTrace?: (trace: Trace) => void;
 }
+
+/** TLC has no exit code for an incomplete search, so this is the code of `lockstep check`. */
+const EXIT_INCOMPLETE = 21;
 
 /** How a run ends. */
 interface Ending {
@@ -35,32 +51,32 @@ interface Ending {
 
 const ending = (code: number, summary: Ending['summary'] = 'counts'): Ending => ({ exit: exitOf(code), summary });
 
-export function tellVerdict(result: CheckResult, telling: Telling): Ending {
-  const { model, messages } = telling;
+export function tellVerdict(result: CheckResult, run: TlcRun): Ending {
+  const { model, messages } = run;
   const { verdict, property = '', message = '', trace, error } = result;
   switch (verdict) {
     case 'ok':
       if (result.complete) tellSuccess(result, messages);
-      return { exit: EXIT.ok, summary: 'all' };
+      return { exit: 0, summary: 'all' };
     case 'assumption':
       tellFormula(result, model, messages);
       return ending(CODE.assumptionFalse, message.startsWith('Postcondition') && result.generated > 0 ? 'counts' : 'none');
     case 'deadlock':
       messages.error(CODE.deadlock, 'Deadlock reached.');
-      if (trace !== undefined) tellCounterexample(trace, telling);
-      if (result.besides !== undefined) tellTemporalViolation(result.besides, telling);
+      if (trace !== undefined) tellCounterexample(trace, run);
+      if (result.besides !== undefined) tellTemporalViolation(result.besides, run);
       return ending(CODE.deadlock);
     case 'safety':
     case 'liveness':
-      if (verdict === 'safety' && !model.liveness.some(({ name }) => name === property)) return tellViolation(result, telling);
-      tellTemporalViolation(result, telling);
+      if (verdict === 'safety' && !model.liveness.some(({ name }) => name === property)) return tellViolation(result, run);
+      tellTemporalViolation(result, run);
       // If a finite trace violates a temporal property, TLC exits as it does for an invariant.
       return ending(verdict === 'safety' ? CODE.invariant : CODE.temporal);
     case 'incomplete':
       messages.error(CODE.general, message);
-      return { exit: EXIT.incomplete, summary: 'counts' };
+      return { exit: EXIT_INCOMPLETE, summary: 'counts' };
     case 'error':
-      if (error !== undefined) return tellFailure(result, error, telling);
+      if (error !== undefined) return tellFailure(result, error, run);
       messages.error(CODE.general, message);
       return ending(CODE.general);
   }
@@ -86,35 +102,36 @@ export function tellFormula({ property = '', message = '', error }: CheckResult,
   const op = x?.k === 'call' && x.op.k === 'op' && x.op.body !== undefined ? x.op : model.module.lookup(property);
   const loc = isPost && op?.k === 'op' ? op.body?.loc : x?.loc;
   const place = loc === undefined ? property : placeOf(loc);
-  const formula = isPost ? `ostcondition ${property} at ${place}` : `ssumption ${place}`;
-  if (error === undefined)
-    return messages.error(isPost ? CODE.postconditionFalse : CODE.assumptionFalse, `${isPost ? 'P' : 'A'}${formula} is false.`);
+  const [title, falseCode, failedCode] = isPost
+    ? ['Postcondition', CODE.postconditionFalse, CODE.postconditionFailed]
+    : ['Assumption', CODE.assumptionFalse, CODE.assumptionFailed];
+  const formula = isPost ? `${property} at ${place}` : place;
+  if (error === undefined) return messages.error(falseCode, `${title} ${formula} is false.`);
   // The first line already locates the whole formula.
   const cause = error.loc === x?.loc ? messages.within(evaluationCode(error), error.message) : nested(error, messages);
-  const text = `Evaluating ${isPost ? 'p' : 'a'}${formula} failed.\n${cause}`;
-  messages.error(isPost ? CODE.postconditionFailed : CODE.assumptionFailed, text);
+  messages.error(failedCode, `Evaluating ${title.toLowerCase()} ${formula} failed.\n${cause}`);
 }
 
 /** Prints a violated invariant or action property. */
-export function tellViolation(violation: Pick<CheckResult, 'property' | 'message' | 'trace'>, telling: Telling): Ending {
+export function tellViolation(violation: Pick<CheckResult, 'property' | 'message' | 'trace'>, run: TlcRun): Ending {
   const { property = '', message = '', trace } = violation;
-  const { model, messages, behaviours } = telling;
+  const { model, messages, behaviours } = run;
   if (trace?.states.length === 1) {
     const [kind, code] = message.startsWith('Property') ? ['Property', CODE.propertyInitial] : ['Invariant', CODE.invariantInitial];
     const { variables, states } = aliased(model, trace);
     messages.error(code, `${kind} ${property} is violated by the initial state:\n${behaviours.text(states[0]?.values ?? [], variables)}`);
-    telling.onTrace(trace);
+    saveTrace(trace, run);
     return ending(code, 'none');
   }
   const [kind, code] = message.startsWith('Action property') ? ['Action property', CODE.actionProperty] : ['Invariant', CODE.invariant];
   messages.error(code, `${kind} ${property} is violated.`);
-  if (trace !== undefined) tellCounterexample(trace, telling);
+  if (trace !== undefined) tellCounterexample(trace, run);
   return ending(code);
 }
 
-function tellTemporalViolation(violation: Pick<CheckResult, 'property' | 'properties' | 'trace'>, telling: Telling): void {
+function tellTemporalViolation(violation: Pick<CheckResult, 'property' | 'properties' | 'trace'>, run: TlcRun): void {
   const { property = '', properties = [property], trace } = violation;
-  const { messages, behaviours, model } = telling;
+  const { messages, behaviours, model } = run;
   const names = new Intl.ListFormat('en').format(properties);
   messages.error(CODE.temporal, `Temporal ${properties.length > 1 ? `properties ${names} were` : `property ${names} was`} violated.\n`);
   messages.error(CODE.counterexample, 'The following behavior constitutes a counter-example:\n');
@@ -125,25 +142,33 @@ function tellTemporalViolation(violation: Pick<CheckResult, 'property' | 'proper
       model.vars === undefined ? [CODE.noSpecification, 'Replace INIT and NEXT by a SPECIFICATION with'] : [CODE.noFairness, 'Add'];
     messages.warn(code, `Without fairness, a behaviour may stutter forever. ${advice} a condition such as WF_vars(Next).`);
   }
-  telling.onTrace(trace);
+  saveTrace(trace, run);
 }
 
-function tellCounterexample(trace: Trace, telling: Telling): void {
-  tellTrace(trace, telling);
-  telling.onTrace(trace);
+function tellCounterexample(trace: Trace, run: TlcRun): void {
+  tellTrace(trace, run);
+  saveTrace(trace, run);
 }
 
-function tellTrace(trace: Trace, { messages, behaviours }: Telling): void {
+function saveTrace(trace: Trace, { io, command, behaviours, messages, onTrace }: TlcRun): void {
+  for (const { format, file } of command.traces) {
+    writeTrace(io.cwd, file, format, trace, behaviours);
+    messages.plain(`"CounterExample written: ${file}"`);
+  }
+  onTrace?.(trace);
+}
+
+function tellTrace(trace: Trace, { messages, behaviours }: TlcRun): void {
   messages.error(CODE.behaviour, 'The behavior up to this point is:');
   behaviours.tell(trace);
 }
 
 /** Prints an evaluation error. The message code and the exit code depend on the kind of formula that failed. */
-function tellFailure({ trace, otherError }: CheckResult, error: TlaError, telling: Telling): Ending {
-  const { model, messages, behaviours } = telling;
+function tellFailure({ trace, otherError }: CheckResult, error: TlaError, run: TlcRun): Ending {
+  const { model, messages, behaviours } = run;
   const tell = (code: number, text: string): void => {
     messages.error(code, text);
-    if (trace !== undefined) tellTrace(trace, telling);
+    if (trace !== undefined) tellTrace(trace, run);
   };
   if (/nested too deeply/.test(error.message)) {
     tell(CODE.stackOverflow, located(error));
@@ -155,14 +180,14 @@ function tellFailure({ trace, otherError }: CheckResult, error: TlaError, tellin
   }
   if (trace !== undefined && /^The action \S+ gives no next value/.test(error.message)) {
     messages.error(CODE.notSpecifiedNext, located(error));
-    tellCounterexample(trace, telling);
+    tellCounterexample(trace, run);
     return ending(CODE.notSpecifiedNext);
   }
   const code = evaluationCode(error);
   const failure = failureIn(model, trace);
   const { kind, name, state } = failure ?? {};
   const isInitial = trace === undefined || (state !== undefined && state.action === undefined);
-  if (behaviours.mode === 'simulation' && (isInitial || kind === undefined || kind === 'action')) {
+  if (run.command.simulation !== undefined && (isInitial || kind === undefined || kind === 'action')) {
     tell(CODE.general, located(error));
     return ending(CODE.general, code === CODE.general ? 'none' : 'counts');
   }
@@ -183,25 +208,17 @@ function tellFailure({ trace, otherError }: CheckResult, error: TlaError, tellin
     tell(code, located(error));
     return ending(CODE.general, 'all');
   }
-  if (kind === 'invariant' || kind === 'action property')
-    tell(
-      kind === 'invariant' ? CODE.invariantFailed : CODE.actionPropertyFailed,
-      `Evaluating ${kind} ${name} failed.\n${nested(error, messages)}`,
-    );
+  if (kind === 'invariant') tell(CODE.invariantFailed, `Evaluating invariant ${name} failed.\n${nested(error, messages)}`);
+  else if (kind === 'action property') tell(CODE.actionPropertyFailed, `Evaluating ${kind} ${name} failed.\n${nested(error, messages)}`);
   else tell(code, located(error));
-  tellFailedState(trace, state, telling);
+  if (state !== undefined) messages.state(trace.states.length + 1, `${behaviours.step(state.action)}\n${behaviours.text(state.values)}`);
   // TLC also counts a state without successors as a deadlock, and so evaluates the postconditions.
-  if (failure?.isDeadEnd === true && model.run.options.checkDeadlock) telling.onTrace(trace, false);
+  if (failure?.isDeadEnd === true && model.run.options.checkDeadlock) run.onTrace?.(trace);
   // After an invariant fails, TLC visits the other successors too, and an error among them decides the exit code.
   const last = kind === 'invariant' ? otherError?.error : error;
   if (last === undefined) return ending(CODE.invariantFailed, 'all');
   tellLocation(last, messages);
   return ending(evaluationCode(last) === CODE.general ? CODE.nestedExpression : evaluationCode(last));
-}
-
-/** Appends the state in which a formula failed to the printed trace. */
-function tellFailedState(trace: Trace, state: Failure['state'], { messages, behaviours }: Telling): void {
-  if (state !== undefined) messages.state(trace.states.length + 1, `${behaviours.step(state.action)}\n${behaviours.text(state.values)}`);
 }
 
 function nested(error: TlaError, messages: Messages): string {

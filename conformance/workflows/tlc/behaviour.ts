@@ -1,8 +1,10 @@
 /** Prints states and the actions between them in TLC's format. */
+
 import {
   type ActionInstance,
   aliased,
   InstanceActions,
+  inTlcOrder,
   levelOf,
   type Model,
   placeOf,
@@ -12,51 +14,55 @@ import {
   UNNAMED_ACTION,
   variableWriter,
 } from '../../checker/index.ts';
+import type { ReadModel } from '../../engines/index.ts';
+import { CODE } from './codes.ts';
 import { layout } from './layout.ts';
 import type { Messages } from './messages.ts';
-
-/** The kind of search, which decides the headings of states. A simulation names the initial predicate, and `-dfid` prints no headings. */
-export type Mode = 'search' | 'simulation' | 'deepening';
+import type { TlcCommand } from './options.ts';
 
 export class Behaviours {
   readonly model: Model;
-  readonly mode: Mode;
   /** The names of the variables in TLC's order. */
   readonly names: readonly string[];
   /** The indices of the variables in TLC's order. */
-  readonly order: readonly number[];
+  private readonly order: readonly number[];
   /** The first trace that was printed. */
   first: Trace | undefined;
   private readonly messages: Messages;
-  /** Whether a state shows only the variables that changed. */
-  private readonly differences: boolean;
+  private readonly command: TlcCommand;
   // These three are created on first use, because most runs print no trace.
   private steps: Steps | undefined;
   private instances: InstanceActions | undefined;
   private write: ReturnType<typeof variableWriter> | undefined;
 
-  constructor(model: Model, messages: Messages, differences: boolean, names: readonly string[], mode: Mode = 'search') {
+  constructor({ model, sources }: ReadModel, messages: Messages, command: TlcCommand) {
+    const declared = model.module.variables.map(({ name }) => name);
     this.model = model;
-    this.mode = mode;
-    this.names = names;
-    this.order = names.map((name) => model.module.variables.findIndex((variable) => variable.name === name));
+    this.names = inTlcOrder(declared, sources.spec, (name, from) => sources.modules.get(`${from}\n${name}`));
+    this.order = this.names.map((name) => declared.indexOf(name));
     this.messages = messages;
-    this.differences = differences;
+    this.command = command;
+  }
+
+  /** The variables of a state with their values, in TLC's order. */
+  fields(values: readonly number[]): readonly { readonly name: string; readonly value: number }[] {
+    return this.order.map((v, i) => ({ name: this.names[i] ?? '', value: values[v] ?? 0 }));
   }
 
   /** Prints all states of a trace, and how it loops. */
   tell(trace: Trace): void {
-    const { messages } = this;
+    const { messages, command } = this;
     this.first ??= trace;
     const shown = aliased(this.model, trace);
     // After a breadth-first search, TLC prints the last state in full, and every state of an infinite behaviour.
-    const isWhole = (i: number): boolean => this.mode === 'search' && (trace.loop !== undefined || i === shown.states.length - 1);
+    const isBreadthFirst = command.simulation === undefined && command.levels === undefined;
+    const isWhole = (i: number): boolean => isBreadthFirst && (trace.loop !== undefined || i === shown.states.length - 1);
     for (const [i, { values }] of shown.states.entries()) {
-      const previous = this.differences && !isWhole(i) ? shown.states[i - 1]?.values : undefined;
+      const previous = command.differences && !isWhole(i) ? shown.states[i - 1]?.values : undefined;
       messages.state(i + 1, `${this.heading(trace, i)}\n${this.text(values, shown.variables, previous)}`);
     }
     if (trace.loop === undefined) return;
-    if (trace.back === undefined) messages.stuttering(trace.states.length + 1);
+    if (trace.back === undefined) messages.state(trace.states.length + 1, 'Stuttering', CODE.stuttering);
     else messages.back(trace.loop + 1, this.step(this.actionBack(trace)));
   }
 
@@ -79,10 +85,11 @@ export class Behaviours {
     return lines.map((line) => (values.length === 1 ? `${line}\n` : `/\\ ${line}\n`)).join('');
   }
 
-  /** The heading of the state at index `i` of a trace. */
+  /** The heading of the state at index `i` of a trace. A simulation names the initial predicate, and `-dfid` prints no headings. */
   heading(trace: Trace, i: number): string {
-    if (this.mode === 'deepening') return '';
-    return i === 0 && this.mode === 'simulation' ? this.initial() : this.step(this.actionAt(trace, i));
+    const isSimulation = this.command.simulation !== undefined;
+    if (!isSimulation && this.command.levels !== undefined) return '';
+    return i === 0 && isSimulation ? this.initial() : this.step(this.actionAt(trace, i));
   }
 
   /** An action with its location in angle brackets. */

@@ -1,6 +1,6 @@
 /** `-dump`: writes all states to a text file, or the whole state graph in GraphViz format. */
 import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { ActionInstance, CheckOptions } from '../../checker/index.ts';
 import { reason } from '../../support/index-node.ts';
 import type { Behaviours } from './behaviour.ts';
@@ -18,7 +18,7 @@ const METADIR = /^\$\{metadir\}/;
 
 /** Creates the files of `-dump` and `-userFile` before the search, so that a wrong path fails early. @throws WrongCommandLine */
 export function prepareOutputs(cwd: string, command: TlcCommand): TlcCommand {
-  const { dump, userFile, spec, folder = join(dirname(spec), 'states') } = command;
+  const { dump, userFile, folder } = command;
   const create = (option: string, typed: string): string => {
     const file = typed.replace(METADIR, () => folder);
     try {
@@ -54,7 +54,7 @@ export class StatesFile {
     this.path = resolve(cwd, dump.file);
     this.file = openSync(this.path, 'w');
     if (dump.dot === undefined) return;
-    const edges = dump.dot.colorize ? `edge [colorscheme="${COLORS}"]\n` : '';
+    const edges = dump.dot.includes('colorize') ? `edge [colorscheme="${COLORS}"]\n` : '';
     this.write(
       `strict digraph DiskGraph {\nnode [shape=box,style=rounded]\n${edges}nodesep=0.35;\nsubgraph cluster_graph {\ncolor="white";\n`,
     );
@@ -73,8 +73,8 @@ export class StatesFile {
       return;
     }
     const pair = `${from} ${to}`;
-    if (dot.strict && this.pairs.has(pair)) return;
-    if (dot.strict) this.pairs.add(pair);
+    if (dot.includes('strict') && this.pairs.has(pair)) return;
+    if (dot.includes('strict')) this.pairs.add(pair);
     this.write(`${from} -> ${to}${this.label(program.instances[action])};\n`);
     if (isNew) this.write(`${to} [label="${escaped(text())}",tooltip="${escaped(text())}"];\n`);
   };
@@ -83,14 +83,14 @@ export class StatesFile {
     if (this.dump.dot !== undefined) this.write(this.end());
     this.flush();
     closeSync(this.file);
-    if (this.dump.dot?.snapshot === true) copyFileSync(this.path, this.path.replace(/\.dot$/, '_snapshot.dot'));
+    if (this.dump.dot?.includes('snapshot') === true) copyFileSync(this.path, this.path.replace(/\.dot$/, '_snapshot.dot'));
   }
 
   private label(action: ActionInstance | undefined): string {
     const { dot } = this.dump;
     if (action === undefined || dot === undefined) return '';
-    const color = dot.colorize ? this.colorOf(action.name) : 'black';
-    const text = dot.labels ? escaped(this.behaviours.signature(action)) : '';
+    const color = dot.includes('colorize') ? this.colorOf(action.name) : 'black';
+    const text = dot.includes('actionlabels') ? escaped(this.behaviours.signature(action)) : '';
     return ` [label="${text}",color="${color}",fontcolor="${color}"]`;
   }
 

@@ -1,16 +1,11 @@
 /** Prints messages in TLC's two formats: plain text, or with `-tool`, each message between two marker lines that give its code and class. */
+
 import { type Loc, placeOf } from '../../checker/index.ts';
 import { CLASS } from '../../engines/index.ts';
 import { CODE } from './codes.ts';
+import type { TlcCommand } from './options.ts';
 
-/** The options that control messages. `TlcCommand` describes them. */
-interface Settings {
-  readonly forPrograms: boolean;
-  readonly warns: boolean;
-  readonly hidden?: readonly number[];
-  readonly fatal?: readonly number[];
-  readonly isStrict?: boolean;
-}
+type Settings = Pick<TlcCommand, 'forPrograms'> & Partial<TlcCommand>;
 
 /** Ends the run with an error message. The message code decides the exit code. */
 export class Refused extends Error {
@@ -69,12 +64,8 @@ export class Messages {
   }
 
   /** Prints the n-th state of a trace. */
-  state(n: number, text: string): void {
-    this.write(CODE.state, CLASS.state, this.forPrograms ? `${n}: ${text}` : `State ${n}: ${text}`);
-  }
-
-  stuttering(n: number): void {
-    this.write(CODE.stuttering, CLASS.state, this.forPrograms ? `${n}: Stuttering` : `State ${n}: Stuttering`);
+  state(n: number, text: string, code: number = CODE.state): void {
+    this.write(code, CLASS.state, this.forPrograms ? `${n}: ${text}` : `State ${n}: ${text}`);
   }
 
   back(n: number, step: string): void {
@@ -97,7 +88,8 @@ function enveloped(code: number, kind: number, text: string): string {
 }
 
 /** The local time, as in `2024-05-17 09:30:00`. */
-export function moment(date: Date = new Date()): string {
+export function moment(): string {
+  const date = new Date();
   const day = [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('-');
   return `${day} ${[date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':')}`;
 }

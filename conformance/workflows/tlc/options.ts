@@ -1,5 +1,7 @@
 /** Parses TLC's command line. */
 
+import { availableParallelism } from 'node:os';
+import { dirname, join } from 'node:path';
 import type { CheckOptions } from '../../checker/index.ts';
 import { lockstepCommand } from '../../support/index-node.ts';
 import { CODE } from './codes.ts';
@@ -8,15 +10,8 @@ import { type JavaSettings, OVERRIDES, readJava } from './java.ts';
 /** The settings of `-dump`. */
 export interface Dump {
   readonly file: string;
-  /** The GraphViz settings, or undefined for a text file. */
-  readonly dot:
-    | {
-        readonly colorize: boolean;
-        readonly labels: boolean;
-        readonly snapshot: boolean;
-        readonly strict: boolean;
-      }
-    | undefined;
+  /** The GraphViz settings in lower case, such as `dot,colorize`, or undefined for a text file. */
+  readonly dot: string | undefined;
 }
 
 const TRACE_FORMATS = ['tlc', 'json', 'tla', 'tlcplain', 'tlcaction', 'tlctespec', 'dot'] as const;
@@ -27,13 +22,12 @@ export interface Simulation {
   readonly runs: number | undefined;
   /** The prefix of the files that the behaviours are written to. */
   readonly file: string | undefined;
-  readonly depth: number;
 }
 
 export interface TlcCommand extends JavaSettings {
   readonly spec: string;
   readonly config?: string;
-  readonly workers: number | 'auto';
+  readonly workers: number;
   /** False with `-deadlock`. */
   readonly deadlock: boolean;
   /** True with `-tool`. */
@@ -49,6 +43,8 @@ export interface TlcCommand extends JavaSettings {
   readonly traces: readonly { readonly format: TraceFormat; readonly file: string }[];
   readonly dump?: Dump;
   readonly simulation?: Simulation;
+  /** The length of a random behaviour. */
+  readonly depth: number;
   /** The expressions of `-inv` and `-invlevel`. */
   readonly invariants: readonly string[];
   /** The values of `-postCondition`. */
@@ -74,7 +70,7 @@ export interface TlcCommand extends JavaSettings {
   /** The folder of a checkpoint to resume from. */
   readonly recover?: string;
   /** The folder for new checkpoints. */
-  readonly folder?: string;
+  readonly folder: string;
   /** The file that receives the output of Print and PrintT. */
   readonly userFile?: string;
   /** When to look for cycles that violate temporal properties (`-lncheck`). */
@@ -91,17 +87,14 @@ const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['-help', `${lockstepCommand()} tlc --help shows the usage`],
 ]);
 
-type Draft = Omit<TlcCommand, 'spec' | 'simulation'> & { readonly depth: number; readonly simulates?: Omit<Simulation, 'depth'> };
-
-/** The default length of a random behaviour. */
-const DEPTH = 100;
+type Draft = Omit<TlcCommand, 'spec' | 'folder'> & { readonly folder?: string };
 
 /** TLC's default for `-maxSetSize`, which is fixed here. */
 const SET_SIZE = 1_000_000;
 
 const DEFAULTS: Omit<Draft, keyof JavaSettings> = {
   ...{ workers: 1, deadlock: true, forPrograms: false, warns: true, differences: false, goesOn: false, coverage: false },
-  ...{ traces: [], invariants: [], aril: 0n, fingerprint: 0, depth: DEPTH },
+  ...{ traces: [], invariants: [], aril: 0n, fingerprint: 0, depth: 100 },
   ...{ postconditions: [], hidden: [], fatal: [], hasBinary: true },
 };
 
@@ -163,7 +156,7 @@ function skipValue(words: Words): Partial<Draft> {
 
 /** The keys are in lower case, because TLC ignores case. */
 const OPTIONS: ReadonlyMap<string, Take> = new Map<string, Take>([
-  ['-config', (words) => ({ config: words.value('a file name') })],
+  ['-config', configuration],
   ['-workers', (words) => ({ workers: workers(words) })],
   ['-deadlock', () => ({ deadlock: false })],
   ['-tool', () => ({ forPrograms: true })],
@@ -207,18 +200,18 @@ function ignoring({ ignored }: Draft, ...warnings: readonly string[]): Partial<D
 }
 
 /** Warnings about options that the chosen kind of search does not use. */
-function unusedByMode({ simulates, levels, goesOn, dump, coverage, checkpoint = 0, recover, cycles }: Draft): readonly string[] {
-  if (simulates === undefined && levels === undefined) return [];
+function unusedByMode({ simulation, levels, goesOn, dump, coverage, checkpoint = 0, recover, cycles }: Draft): readonly string[] {
+  if (simulation === undefined && levels === undefined) return [];
   const given = {
     '-continue': goesOn,
     '-dump': dump !== undefined,
     '-coverage': coverage,
     '-checkpoint': checkpoint > 0,
     '-recover': recover !== undefined,
-    '-dfid': simulates !== undefined && levels !== undefined,
-    '-lncheck off': simulates !== undefined && cycles === 'never',
+    '-dfid': simulation !== undefined && levels !== undefined,
+    '-lncheck off': simulation !== undefined && cycles === 'never',
   };
-  const mode = simulates === undefined ? 'with -dfid' : 'in a simulation';
+  const mode = simulation === undefined ? 'with -dfid' : 'in a simulation';
   return Object.entries(given).flatMap(([option, isGiven]) => (isGiven ? [`${option} has no effect ${mode}.`] : []));
 }
 
@@ -246,32 +239,26 @@ export function readTlcCommand(typed: readonly string[]): TlcCommand {
       if (spec !== undefined) throw new WrongCommandLine(`Give one specification, not both ${spec} and ${word}`);
       spec = word.replace(/\.tla$/, '');
     } else if (take !== undefined) {
-      const taken = take(words, draft);
-      const isReplaced = taken.config !== undefined && (draft.config ?? taken.config) !== taken.config;
-      draft = {
-        ...draft,
-        ...taken,
-        ...(isReplaced && ignoring(draft, `-config ${draft.config} has no effect: only the last -config is used.`)),
-      };
+      draft = { ...draft, ...take(words, draft) };
     } else if (UNSUPPORTED.has(name)) throw new WrongCommandLine(`${word} is not supported: ${UNSUPPORTED.get(name)}`);
     else throw new WrongCommandLine(`Unknown option ${word}`);
   }
   if (spec === undefined) throw new WrongCommandLine('Give the specification to check');
-  const { depth, simulates, ...command } = draft;
-  const both = command.hidden.filter((code) => command.fatal.includes(code));
-  if (!command.warns && command.hidden.length > 0) throw new WrongCommandLine('Use either -nowarning or -suppressMessages');
+  const both = draft.hidden.filter((code) => draft.fatal.includes(code));
+  if (!draft.warns && draft.hidden.length > 0) throw new WrongCommandLine('Use either -nowarning or -suppressMessages');
   if (both.length > 0) throw new WrongCommandLine(`-suppressMessages and -messagesAsErrors both list ${both.join(', ')}`);
-  return {
-    ...command,
-    ...ignoring(draft, ...unusedByMode(draft), ...unknownWarnings(draft)),
-    spec,
-    ...(simulates === undefined ? {} : { simulation: { ...simulates, depth } }),
-  };
+  return { spec, folder: join(dirname(spec), 'states'), ...draft, ...ignoring(draft, ...unusedByMode(draft), ...unknownWarnings(draft)) };
 }
 
-function workers(words: Words): number | 'auto' {
+function configuration(words: Words, draft: Draft): Partial<Draft> {
+  const config = words.value('a file name');
+  if (draft.config === undefined || draft.config === config) return { config };
+  return { config, ...ignoring(draft, `-config ${draft.config} has no effect: only the last -config is used.`) };
+}
+
+function workers(words: Words): number {
   const text = words.value('a positive integer or auto', /^(\s*auto\s*|(?!0+$)\d{1,4})$/i);
-  return /\d/.test(text) ? Number(text) : 'auto';
+  return /\d/.test(text) ? Number(text) : availableParallelism();
 }
 
 /** Like TLC, this treats an unknown strategy as the default. */
@@ -294,7 +281,7 @@ function simulation(words: Words, draft: Draft): Partial<Draft> {
   if (runs !== undefined && !/^\d{1,15}$/.test(runs)) throw new WrongCommandLine(`num is a number of behaviours, not ${runs}`);
   if (file !== undefined && runs === undefined) throw new WrongCommandLine('file= needs num= too, as in num=5,file=walk');
   const others = parts.filter((one) => !/^(num|file)=/.test(one)).map((one) => `${one} has no effect: a simulation takes num and file.`);
-  return { simulates: { runs: runs === undefined ? undefined : Number(runs), file }, ...ignoring(draft, ...others) };
+  return { simulation: { runs: runs === undefined ? undefined : Number(runs), file }, ...ignoring(draft, ...others) };
 }
 
 function dump(words: Words): Dump {
@@ -302,19 +289,11 @@ function dump(words: Words): Dump {
   if (first.startsWith('class,')) throw new WrongCommandLine('-dump class needs Java; -dump dot,actionlabels FILE writes the graph');
   const ending = (file: string, suffix: string): string => (file.endsWith(suffix) ? file : file + suffix);
   if (!first.startsWith('dot') || words.peek() === '') return { file: ending(first, '.dump'), dot: undefined };
-  const has = (name: string): boolean => first.toLowerCase().includes(name);
-  if (has('stuttering')) throw new WrongCommandLine('-dump dot,stuttering is not supported: any state may stay as it is');
-  if (has('constrained'))
+  const dot = first.toLowerCase();
+  if (dot.includes('stuttering')) throw new WrongCommandLine('-dump dot,stuttering is not supported: any state may stay as it is');
+  if (dot.includes('constrained'))
     throw new WrongCommandLine('-dump dot,constrained is not supported: states beyond the constraints are not written');
-  return {
-    file: ending(words.value('a file name'), '.dot'),
-    dot: {
-      colorize: has('colorize'),
-      labels: has('actionlabels'),
-      snapshot: has('snapshot'),
-      strict: has('strict'),
-    },
-  };
+  return { file: ending(words.value('a file name'), '.dot'), dot };
 }
 
 function trace(words: Words): TlcCommand['traces'][number] {

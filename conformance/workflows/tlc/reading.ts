@@ -17,15 +17,18 @@ import type { ModelSources, ReadModel } from '../../engines/index.ts';
 import { allowEffects, makeModel, movedConfig, remembering, translationFaults } from '../../engines/index-node.ts';
 import { configWithin, findModule } from '../../runner/index-node.ts';
 import { isFile, isFolder, isPipe, readText } from '../../support/index-node.ts';
-import type { Host } from '../../cli/shared/host.ts';
 import { CODE, CONFIG_NOT_FOUND, configSyntaxCode, modelCode } from './codes.ts';
 import { located, type Messages, moment, Refused } from './messages.ts';
 import type { TlcCommand } from './options.ts';
 import { parserLines, parserWarnings } from './parser.ts';
 
 /** @param onPrint receives what constant definitions print @throws Refused */
-export async function readForTlc(host: Host, command: TlcCommand, messages: Messages, onPrint: (text: string) => void): Promise<ReadModel> {
-  const { cwd } = host.io;
+export async function readForTlc(
+  cwd: string,
+  command: TlcCommand,
+  messages: Messages,
+  onPrint: (text: string) => void,
+): Promise<ReadModel> {
   const { source, config } = readConfig(cwd, command, messages);
   try {
     const read = await parse(cwd, command, source, messages);

@@ -1,7 +1,7 @@
 /** Runs the breadth-first search of `lockstep tlc`, and prints its status lines. Simulation and `-dfid` share the helpers in this file. */
 
-import { appendFileSync, mkdirSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
 import {
   branchesOf,
   type CheckOptions,
@@ -9,91 +9,45 @@ import {
   checkModel,
   emptyResult,
   exitCodeOf,
-  inTlcOrder,
   type Model,
   type Progress,
-  parseConfig,
   postconditionsAfter,
   TlaError,
   type Trace,
 } from '../../checker/index.ts';
-import type { ReadModel } from '../../engines/index.ts';
 import { checkInParallel, type ParallelOptions, whyAlone, whyInMemory } from '../../engines/index-node.ts';
 import { checkWritable, Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
-import { EXIT, type Host } from '../../cli/shared/host.ts';
-import { type Telling, tellFormula, tellVerdict, tellViolation } from './answer.ts';
-import { Behaviours, type Mode } from './behaviour.ts';
+import { type TlcRun, tellFormula, tellVerdict, tellViolation } from './answer.ts';
 import { CODE, exitOf, modelCode } from './codes.ts';
 import { StatesFile } from './dump.ts';
-import { layout } from './layout.ts';
 import { located, type Messages, moment, Refused } from './messages.ts';
 import type { TlcCommand } from './options.ts';
 import { progressText, tellCoverage, tellSummary } from './statistics.ts';
-import { writeTraces } from './trace-files.ts';
-import { writeTraceSpec } from './trace-spec.ts';
 
-/** The seconds before the first progress line, and between later ones. */
+/** The seconds before the first progress line of a search, and between later ones. */
 const FIRST_PROGRESS = 3;
 export const PROGRESS_PERIOD = 60;
 
 const MINUTE = 60_000;
 
-/** A loaded model, with the settings of the run. */
-export interface Asked {
-  readonly host: Host;
-  readonly read: ReadModel;
-  readonly command: TlcCommand;
-  readonly messages: Messages;
-  readonly seed: number;
-  readonly workers: number;
-  /** Receives the output of Print and PrintT. */
-  readonly onPrint: (text: string) => void;
-  /** Defers work until the line "Finished in ..." is printed. */
-  readonly atEnd: (work: () => void) => void;
-  /** Whether the time limit of `-Dtlc2.TLC.stopAfter` has passed. */
-  readonly isLate: () => boolean;
-}
-
-export function tellingOf(asked: Asked, mode?: Mode): Telling {
-  const { host, read, command, messages } = asked;
-  const { model, sources } = read;
-  const declared = model.module.variables.map(({ name }) => name);
-  const names = inTlcOrder(declared, sources.spec, (name, from) => sources.modules.get(`${from}\n${name}`));
-  const behaviours = new Behaviours(model, messages, command.differences, names, mode);
-  asked.atEnd(() => writeTraceSpec(command, host.io.cwd, behaviours, parseConfig(sources.config), messages));
-  const onTrace = (trace: Trace, isSaved = true): void => {
-    if (isSaved) writeTraces(command, trace, behaviours, host.io.cwd, messages);
-  };
-  return { model, messages, behaviours, onTrace };
-}
-
-/** Sends the output of Print and PrintT to the terminal, or to the file of `-userFile`. */
-export function printer({ io }: Host, { userFile }: TlcCommand, messages: Messages): (text: string) => void {
-  if (userFile === undefined) return (text) => messages.plain(layout(text));
-  const path = resolve(io.cwd, userFile);
-  return (text) => appendFileSync(path, `${layout(text)}\n`);
-}
-
 /** @returns the exit code */
-export function searchAsTlc(asked: Asked): number {
-  const { messages, command } = asked;
-  const { model } = asked.read;
+export function searchAsTlc(run: TlcRun): number {
+  const { model, messages, command } = run;
   const began = performance.now();
   const minutes = (): number => (performance.now() - began) / MINUTE;
-  const telling = tellingOf(asked);
   const start = new Start(messages);
   if (model.liveness.length > 0 && model.symmetry !== undefined)
     messages.warn(CODE.symmetryInLiveness, 'SYMMETRY does not apply to temporal properties, so a second search checks them on all states.');
   const branches = model.liveness.length === 0 ? 0 : branchesFor(model, messages);
-  const states = command.dump && new StatesFile(asked.host.io.cwd, command.dump, telling.behaviours);
+  const states = command.dump && new StatesFile(run.io.cwd, command.dump, run.behaviours);
   // With -continue, the exit code of the first violation.
   let violated: number | undefined;
   const onViolation: CheckOptions['onViolation'] = ({ property, message }, trace) => {
-    const { exit } = tellViolation({ property, message, trace }, telling);
+    const { exit } = tellViolation({ property, message, trace }, run);
     violated ??= exit;
   };
-  const options = { ...optionsOf(asked, telling, start), ...(command.goesOn ? { onViolation } : {}) };
-  const searched = attempt(() => search(asked, states === undefined ? options : { ...options, witness: states }), messages);
+  const options = { ...optionsOf(run, start), ...(command.goesOn ? { onViolation } : {}) };
+  const searched = attempt(() => search(run, states === undefined ? options : { ...options, witness: states }), messages);
   states?.close();
   if (typeof searched === 'number') {
     // TLC reports a stack overflow in the initial predicate as an evaluation error.
@@ -103,36 +57,31 @@ export function searchAsTlc(asked: Asked): number {
   }
   const failedAssumption = searched.verdict === 'assumption' && searched.generated === 0;
   if (!failedAssumption && command.recover === undefined) start.finish(searched);
-  tellWarnings(model, messages);
+  tellWarnings(run);
   const hasTemporal = model.liveness.length > 0 && (searched.complete || searched.verdict === 'liveness');
   const isViolated = searched.verdict === 'liveness' || searched.verdict === 'safety';
   const findsCycles = command.cycles !== 'never';
   if (hasTemporal) tellTemporal(searched, findsCycles ? branches : undefined, messages);
   if (hasTemporal && findsCycles && !isViolated) tellTemporalEnd(messages);
-  const judged = attempt(() => withPostconditions(searched, telling, asked), messages);
-  if (typeof judged === 'number') return judged;
-  const { result, onTrace } = judged;
-  const isCut = searched.verdict === 'ok' && !searched.complete && asked.isLate();
+  const result = attempt(() => withPostconditions(searched, run), messages);
+  if (typeof result === 'number') return result;
+  const isCut = searched.verdict === 'ok' && !searched.complete && run.isLate();
   if (isCut) messages.say(CODE.general, `The search is incomplete: tlc2.TLC.stopAfter ended it after ${command.seconds} s.`);
   // A search that TLCSet("exit", TRUE) ended counts as a success too.
-  const { exit, summary } = tellVerdict({ ...result, complete: !isCut && violated === undefined }, { ...telling, onTrace });
+  const { exit, summary } = tellVerdict({ ...result, complete: !isCut && violated === undefined }, judgingTraces(searched, run));
   if (hasTemporal && result.verdict === 'liveness') tellTemporalEnd(messages);
   if (summary !== 'none') {
     if (command.coverage) tellCoverage(result, model, messages);
-    tellSummary(
-      { ...searched, queue: searched.waiting ?? searched.queue },
-      summary === 'all' ? result.degrees : undefined,
-      minutes(),
-      messages,
-    );
+    const counts = { ...searched, queue: searched.waiting ?? searched.queue };
+    tellSummary(counts, summary === 'all' ? result.degrees : undefined, minutes(), messages);
   }
-  return exit === EXIT.ok ? (violated ?? EXIT.ok) : exit;
+  return exit === 0 ? (violated ?? 0) : exit;
 }
 
 /** Prints the warnings that evaluation has collected since the last call. */
-export function tellWarnings({ run }: Model, messages: Messages): void {
-  const warnings = [...run.warnings];
-  run.warnings.clear();
+export function tellWarnings({ model, messages }: TlcRun): void {
+  const warnings = [...model.run.warnings];
+  model.run.warnings.clear();
   for (const [key, text] of warnings) {
     // The key of a warning about an EXCEPT is its location.
     const [, path, line, col] = /^(.*):(\d+):(\d+)$/.exec(key) ?? [];
@@ -144,25 +93,21 @@ export function tellWarnings({ run }: Model, messages: Messages): void {
   }
 }
 
-/** Evaluates the postconditions after a successful search. After a violation, the returned `onTrace` evaluates them with the counterexample. */
-export function withPostconditions(
-  found: CheckResult,
-  { model, messages, onTrace }: Telling,
-  { onPrint }: Asked,
-): { readonly result: CheckResult; readonly onTrace: Telling['onTrace'] } {
-  if (model.postconditions.length === 0) return { result: found, onTrace };
-  if (found.verdict === 'ok') return { result: { ...found, ...postconditionsAfter(model, found, onPrint) }, onTrace };
-  return {
-    result: found,
-    onTrace(trace, isSaved) {
-      onTrace(trace, isSaved);
-      // The violation decides the exit code, even if a postcondition fails too.
-      attempt(() => {
-        const failed = postconditionsAfter(model, { ...found, trace }, onPrint);
-        if (failed !== undefined) tellFormula({ ...found, ...failed }, model, messages);
-      }, messages);
-    },
+/** Evaluates the postconditions after a successful search. */
+export function withPostconditions(found: CheckResult, { model, options }: TlcRun): CheckResult {
+  if (model.postconditions.length === 0 || found.verdict !== 'ok') return found;
+  return { ...found, ...postconditionsAfter(model, found, options.onPrint) };
+}
+
+/** After a violation, the postconditions are evaluated with the counterexample. The violation decides the exit code, even if one of them fails. */
+export function judgingTraces(found: CheckResult, run: TlcRun): TlcRun {
+  const { model, messages, options } = run;
+  if (model.postconditions.length === 0 || found.verdict === 'ok') return run;
+  const judge = (trace: Trace): void => {
+    const failed = postconditionsAfter(model, { ...found, trace }, options.onPrint);
+    if (failed !== undefined) tellFormula({ ...found, ...failed }, model, messages);
   };
+  return { ...run, onTrace: (trace) => attempt(() => judge(trace), messages) };
 }
 
 /** Prints and returns the number of cases into which TLC splits the temporal properties. @throws Refused if they cannot be checked or cannot fail */
@@ -205,13 +150,13 @@ export function attempt<T>(work: () => T, messages: Messages): T | number {
 }
 
 /** Searches with worker threads if the options allow it, and in this thread otherwise. */
-function search({ host, read, workers, command, messages, isLate }: Asked, options: CheckOptions): CheckResult {
-  const { sources } = read;
-  const model = { ...read.model, postconditions: [] };
-  const saving = savingOf(host.io.cwd, command);
+function search({ io, model: whole, sources, command, messages, isLate }: TlcRun, options: CheckOptions): CheckResult {
+  const { workers } = command;
+  const model = { ...whole, postconditions: [] };
+  const saving = savingOf(io.cwd, command);
   const flag = command.goesOn ? '-continue' : command.dump && '-dump';
-  // `read.model` still has its postconditions, which may read statistics that only a single-threaded search keeps.
-  const why = flag === undefined ? whyInMemory(read.model) : `${flag} needs a search by one thread`;
+  // `whole` still has its postconditions, which may read statistics that only a single-threaded search keeps.
+  const why = flag === undefined ? whyInMemory(whole) : `${flag} needs a search by one thread`;
   if (why === undefined && (workers > 1 || saving !== undefined)) {
     const parallel = (all: CheckOptions): CheckResult => checkInParallel(model, sources, { ...all, ...saving, workers });
     return untilLate(isLate, options, saving === undefined ? parallel : (all) => saved(saving, messages, all, parallel));
@@ -223,7 +168,7 @@ function search({ host, read, workers, command, messages, isLate }: Asked, optio
     model.run.ended ||= isLate();
   };
   // `untilLate` would skip the search for cycles among the states so far.
-  if (flag === undefined && whyAlone(read.model) === undefined && workers > 1)
+  if (flag === undefined && whyAlone(whole) === undefined && workers > 1)
     return checkInParallel(model, sources, { ...options, onProgress, workers });
   return checkModel(model, { ...options, onProgress });
 }
@@ -245,8 +190,7 @@ function untilLate(isLate: () => boolean, options: CheckOptions, search: (option
   }
 }
 
-function optionsOf({ host, command, messages, seed, onPrint }: Asked, telling: Telling, start: Start): CheckOptions {
-  const { io } = host;
+function optionsOf({ io, command, messages, options }: TlcRun, start: Start): CheckOptions {
   let told = FIRST_PROGRESS - PROGRESS_PERIOD;
   const onProgress = (progress: Progress): void => {
     if (io.interrupted()) throw new Interrupted();
@@ -255,14 +199,11 @@ function optionsOf({ host, command, messages, seed, onPrint }: Asked, telling: T
     messages.say(CODE.progress, progressText(progress, progress.seconds / 60));
   };
   return {
-    seed,
+    ...options,
     onProgress,
     countDegrees: true,
-    showAsTlc: { variables: telling.behaviours.order },
-    onPrint,
     onSearch: () => start.begin(),
     onInitial: (found) => start.found(found),
-    ...(command.deadlock ? {} : { checkDeadlock: false }),
     ...(command.cycles === undefined ? {} : { cycles: command.cycles }),
   };
 }
@@ -332,12 +273,12 @@ function tellTemporalEnd(messages: Messages): void {
 type Saving = Pick<ParallelOptions, 'checkpoint' | 'checkpointEvery' | 'resume'>;
 
 /** The checkpoint settings, or undefined without `-checkpoint` and `-recover`. */
-function savingOf(cwd: string, { spec, checkpoint, recover, folder }: TlcCommand): Saving | undefined {
+function savingOf(cwd: string, { checkpoint, recover, folder }: TlcCommand): Saving | undefined {
   const isSaved = checkpoint !== undefined && checkpoint > 0;
   if (!isSaved && recover === undefined) return undefined;
   const name = moment().slice(2).replaceAll(/[ :]/g, '-');
-  const fresh = resolve(cwd, folder ?? join(dirname(spec), 'states'), name);
-  checkWritable(cwd, recover ?? folder ?? join(dirname(spec), 'states'));
+  const fresh = resolve(cwd, folder, name);
+  checkWritable(cwd, recover ?? folder);
   if (recover === undefined) mkdirSync(dirname(fresh), { recursive: true });
   return {
     checkpoint: recover === undefined ? fresh : resolve(cwd, recover),

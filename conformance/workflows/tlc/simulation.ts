@@ -3,49 +3,41 @@
 import type { Progress, SimulateResult, Trace } from '../../checker/index.ts';
 import { simulateInParallel } from '../../engines/index-node.ts';
 import { Interrupted, writeWhole } from '../../support/index-node.ts';
-import { type Telling, tellVerdict } from './answer.ts';
+import { type TlcRun, tellVerdict } from './answer.ts';
 import { CODE } from './codes.ts';
 import { type Messages, moment } from './messages.ts';
 import type { Simulation } from './options.ts';
-import { type Asked, attempt, PROGRESS_PERIOD, tellingOf } from './search.ts';
+import { attempt, PROGRESS_PERIOD } from './search.ts';
 
 /** @returns the exit code */
-export function simulateAsTlc(asked: Asked, simulation: Simulation): number {
-  const { host, read, command, messages, workers } = asked;
-  const { model, sources } = read;
-  const telling = tellingOf(asked, 'simulation');
+export function simulateAsTlc(run: TlcRun, simulation: Simulation): number {
+  const { io, model, sources, command, messages } = run;
   let told = 0;
   const onProgress = (progress: Progress): void => {
-    if (host.io.interrupted()) throw new Interrupted();
+    if (io.interrupted()) throw new Interrupted();
     // The time limit is checked here too, because a single behaviour may never end.
-    model.run.ended ||= asked.isLate();
+    model.run.ended ||= run.isLate();
     if (progress.seconds - told < PROGRESS_PERIOD) return;
     told = progress.seconds;
     messages.say(CODE.progressSimulation, `Progress: ${progress.generated} states checked.`);
   };
-  const result = attempt(
-    () =>
-      simulateInParallel(model, sources, {
-        runs: simulation.runs ?? Number.MAX_SAFE_INTEGER,
-        depth: simulation.depth < 0 ? Number.MAX_SAFE_INTEGER : simulation.depth,
-        seed: asked.seed,
-        keep: simulation.file !== undefined,
-        workers,
-        seconds: command.seconds,
-        onProgress,
-        onPrint: asked.onPrint,
-        ...(command.deadlock ? {} : { checkDeadlock: false }),
-      }),
-    messages,
-  );
+  const options = {
+    ...run.options,
+    runs: simulation.runs ?? Number.MAX_SAFE_INTEGER,
+    depth: command.depth < 0 ? Number.MAX_SAFE_INTEGER : command.depth,
+    keep: simulation.file !== undefined,
+    workers: command.workers,
+    seconds: command.seconds,
+    onProgress,
+  };
+  const result = attempt(() => simulateInParallel(model, sources, options), messages);
   if (typeof result === 'number') return result;
-  if (simulation.file !== undefined)
-    result.behaviours.forEach((trace, n) => writeBehaviour(telling, trace, host.io.cwd, `${simulation.file}_0_${n}`));
-  return tell(result, telling, asked);
+  if (simulation.file !== undefined) result.behaviours.forEach((trace, n) => writeBehaviour(run, trace, `${simulation.file}_0_${n}`));
+  return tell(result, run);
 }
 
-function tell(result: SimulateResult, telling: Telling, asked: Asked): number {
-  const { messages } = telling;
+function tell(result: SimulateResult, run: TlcRun): number {
+  const { messages } = run;
   const { initial, verdict } = result;
   const hasStates = verdict !== 'error' || result.trace !== undefined;
   if (verdict !== 'assumption' && hasStates) {
@@ -54,12 +46,12 @@ function tell(result: SimulateResult, telling: Telling, asked: Asked): number {
     if (!isAtStart) messages.say(CODE.initial, `Finished computing initial states: ${initial} distinct state generated at ${moment()}.`);
   }
   // A simulation cannot show that the model is correct, so it prints no success message.
-  const { exit, summary } = tellVerdict({ ...result, complete: false }, telling);
+  const { exit, summary } = tellVerdict({ ...result, complete: false }, run);
   if (verdict === 'error' && summary === 'none' && hasStates) tellProgress(result, messages);
   if (summary === 'none') return exit;
   if (verdict === 'ok') tellProgress(result, messages);
   if (messages.forPrograms) tellProgress(result, messages);
-  const { seed = BigInt(asked.seed), aril } = asked.command;
+  const { seed = BigInt(run.options.seed), aril } = run.command;
   messages.say(CODE.statsSimulation, `The number of states generated: ${result.generated}\nSimulation using seed ${seed} and aril ${aril}`);
   if (verdict !== 'ok') tellProgress(result, messages);
   return exit;
@@ -76,9 +68,9 @@ function tellProgress({ generated, simulation, lengths }: SimulateResult, messag
 }
 
 /** Writes a behaviour as a module with one definition for each state. */
-function writeBehaviour({ behaviours }: Telling, trace: Trace, cwd: string, file: string): void {
+function writeBehaviour({ io, behaviours }: TlcRun, trace: Trace, file: string): void {
   const states = trace.states.map(
     ({ values }, i) => `\\* ${behaviours.heading(trace, i)}\nSTATE_${i + 1} == \n${behaviours.text(values)}\n\n`,
   );
-  writeWhole(cwd, file, `---------------- MODULE ${file} -----------------\n${states.join('')}${'='.repeat(49)}\n`);
+  writeWhole(io.cwd, file, `---------------- MODULE ${file} -----------------\n${states.join('')}${'='.repeat(49)}\n`);
 }

@@ -1,13 +1,14 @@
 /** Writes `Spec_TTrace_TIME.tla`, a specification whose only behaviour is the counterexample. Users add expressions to it in order to explore the states. */
+
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import type { CfgValue, Config, Trace } from '../../checker/index.ts';
+import { type CfgValue, type Config, parseConfig, type Trace } from '../../checker/index.ts';
 import { reason, writeWhole } from '../../support/index-node.ts';
+import type { TlcRun } from './answer.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE } from './codes.ts';
-import type { Messages } from './messages.ts';
 import type { TlcCommand } from './options.ts';
-import { traceBytes } from './trace-files.ts';
+import { recordText, traceBytes } from './trace-files.ts';
 
 /** By default, `-tool`, `-continue` and a specification that was itself generated from a trace turn the file off. */
 function isWanted({ spec, forPrograms, goesOn, explains }: TlcCommand): boolean {
@@ -15,7 +16,7 @@ function isWanted({ spec, forPrograms, goesOn, explains }: TlcCommand): boolean 
 }
 
 /** Writes the specification for the first trace that was printed, and the same trace in TLC's binary format. */
-export function writeTraceSpec(command: TlcCommand, cwd: string, behaviours: Behaviours, config: Config, messages: Messages): void {
+export function writeTraceSpec({ io: { cwd }, command, behaviours, sources, messages }: TlcRun): void {
   const { spec, recover, hasBinary, explanation = dirname(spec) } = command;
   const trace = behaviours.first;
   const isShort = trace === undefined || trace.states.length + (trace.loop === undefined ? 0 : 1) < 2;
@@ -27,47 +28,36 @@ export function writeTraceSpec(command: TlcCommand, cwd: string, behaviours: Beh
   try {
     mkdirSync(resolve(cwd, dirname(path)), { recursive: true });
     if (hasBinary) writeWhole(cwd, `${path}.bin`, traceBytes(behaviours.model, trace));
-    writeWhole(cwd, `${path}.tla`, explorationOf({ behaviours, trace, config }, name, binary));
+    writeWhole(cwd, `${path}.tla`, explorationOf(behaviours, trace, parseConfig(sources.config), name, binary));
     messages.say(CODE.explained, `Trace exploration spec path: ${path}.tla`);
   } catch (error) {
     messages.say(CODE.notExplained, `The specification of the trace cannot be written: ${reason(error)}`);
   }
 }
 
-interface Explored {
-  readonly behaviours: Behaviours;
-  readonly trace: Trace;
-  /** The original configuration, whose constants are copied. */
-  readonly config: Config;
-}
-
-/** @param name the name of the module @param binary the name of the binary trace file, if one is written */
-function explorationOf({ behaviours, trace, config }: Explored, name: string, binary: string | undefined): string {
+/** @param config the original, whose constants are copied @param name the name of the module @param binary the name of the binary trace file, if one is written */
+function explorationOf(behaviours: Behaviours, trace: Trace, config: Config, name: string, binary: string | undefined): string {
   const { model } = behaviours;
   const variables = behaviours.names;
   const { heap, module, modelValues } = model;
   const root = module.name;
-  const names = module.variables.map((variable) => variable.name);
-  const textOf = (i: number, variable: string): string => heap.toText(trace.states[i]?.values[names.indexOf(variable)] ?? 0);
   const isCycle = trace.loop !== undefined && trace.back !== undefined;
   const declared = [...modelValues].filter((value) => module.lookup(value) === undefined);
   const constants = [...declared, ...(isCycle ? ['_TTraceLassoStart', '_TTraceLassoEnd'] : [])];
   const own = constants.length === 0 ? [] : [`${root}_TEConstants`];
   const around = ['Sequences', 'TLCExt', 'Toolbox', 'Naturals', 'TLC', ...own, root].join(', ');
   const state = (i: number, ...more: readonly string[]): string =>
-    [...more, ...variables.map((variable) => `${variable} = (${textOf(i, variable)})`)]
+    [...more, ...behaviours.fields(trace.states[i]?.values ?? []).map((field) => `${field.name} = (${heap.toText(field.value)})`)]
       .map((part) => `        ${part}`)
       .join('\n        /\\\n');
   const last = trace.states.length - 1;
-  const property = isCycle
-    ? `_prop ==\n    ~(([]<>(\n${state(last)}\n    ))/\\([]<>(\n${state(trace.loop)}\n    )))`
-    : trace.loop === undefined
-      ? `_inv ==\n    ~(\n${state(last, 'TLCGet("level") = Len(_TETrace)')}\n    )`
-      : `_prop ==\n    ~<>[](\n${state(last)}\n    )`;
+  let property = `_inv ==\n    ~(\n${state(last, 'TLCGet("level") = Len(_TETrace)')}\n    )`;
+  if (isCycle) property = `_prop ==\n    ~(([]<>(\n${state(last)}\n    ))/\\([]<>(\n${state(trace.loop)}\n    )))`;
+  else if (trace.loop !== undefined) property = `_prop ==\n    ~<>[](\n${state(last)}\n    )`;
   const back = '           \\/ /\\ i = _TTraceLassoEnd\n              /\\ j = _TTraceLassoStart\n';
   const steps = variables.map((v) => `        /\\ ${v}  = _TETrace[i].${v}\n        /\\ ${v}' = _TETrace[j].${v}\n`).join('');
   const level = 'IF TLCGet("level") = _TTraceLassoEnd + 1 THEN _TTraceLassoStart ELSE TLCGet("level")';
-  const states = trace.states.map((_, i) => `    ([${variables.map((v) => `${v} |-> ${textOf(i, v)}`).join(', ')}])`);
+  const states = trace.states.map(({ values }) => `    (${recordText(heap, behaviours.fields(values))})`);
   const instance = (of: string, part: string): string =>
     `LET ${root}_${of} == INSTANCE ${root}_${of}\n    IN ${root}_${of}!${part}\n----\n`;
   const written = new Set(config.assignments.map((one) => one.name));
