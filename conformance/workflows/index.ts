@@ -1,4 +1,10 @@
 /** The commands and test helpers that combine the other folders. */
+export { type FolderPlan, judgeVacuity, planFolder, runFolder } from './check/folder.ts';
+export { checkFolderJob, errorRow, type FolderJob, type Row } from './check/folder-job.ts';
+export { withInnerNames } from './check/names.ts';
+export { type CheckFlags, type CheckTask, pickFlags, seededCommand, TLC_PORT } from './check/question.ts';
+export { checkTask, taskInputs } from './check/task.ts';
+export { vacuityProblem } from './check/vacuity.ts';
 export { claim, MAX_LISTED_MODELS, total, wordOf } from './conform/claim.ts';
 export { conformReport } from './conform/findings.ts';
 export { cacheEntries, compareAll, longestFirst, type Observer, replayAll, replayJobCount } from './conform/jobs.ts';

@@ -200,7 +200,8 @@ const localRequire: Plugin = {
 
 /** The command line, and the modules that read its files and write its reports. They stay out of the chunks that the library loads. */
 const ofCommandLine = (path: string): boolean =>
-  /^conformance\/(cli\/|runner\/project\/|support\/shards|runner\/report\/(finding|github|junit|coverage|colors|\w+-node)\.ts$)/.test(path);
+  /^conformance\/(cli\/|workflows\/check\/|runner\/project\/|support\/shards)/.test(path) ||
+  /^conformance\/runner\/report\/(finding|github|junit|coverage|colors|\w+-node)\.ts$/.test(path);
 
 /** Groups modules into chunks, because loading another file costs as much as compiling many functions. No group imports a later group. */
 function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplittingGroup[] {

@@ -22,10 +22,18 @@ import {
   writeWhole,
 } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
+import {
+  type CheckFlags,
+  checkTask,
+  seededCommand,
+  type CheckTask as Task,
+  TLC_PORT,
+  taskInputs,
+  withInnerNames,
+} from '../../workflows/index.ts';
 import { answerDocument, answerText, engineFailed } from '../print/check.ts';
-import { expectedNote } from '../print/check-expected.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
-import { workersNote } from '../print/check-workers.ts';
+import { expectedNote, workersNote } from '../print/check-notes.ts';
 import { pageStyle } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
@@ -48,8 +56,7 @@ import {
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { beginShare, type KeepShare, shardOption } from '../shared/shards.ts';
-import { withInnerNames } from '../../workflows/check/names.ts';
-import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task, TLC_PORT, taskInputs } from '../../workflows/check/task.ts';
+import { refuseOptions } from './check-options.ts';
 import { refuseTlcOptions } from './tlc-options.ts';
 
 export function registerCheck(program: Command, host: Host): void {
@@ -172,17 +179,19 @@ export function registerCheck(program: Command, host: Host): void {
     .action(async (spec: string, flags: CheckFlags) => {
       // `check Foo` means Foo.tla, even if there is also a folder Foo.
       const isAll = isFolder(host.io.cwd, spec) && !isFile(host.io.cwd, `${spec}.tla`);
+      const given = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
       const run = async (cache?: ResultCache): Promise<number> =>
-        isAll ? (await import('./check-folder.ts')).checkAll(host, spec, flags, command, cache) : check(host, spec, flags, cache);
+        isAll ? (await import('./check-folder.ts')).checkAll(host, spec, flags, given, cache) : check(host, spec, flags, given, cache);
       host.exit(await withCache(host.io, flags.cache, run));
     });
   refuseTlcOptions(host, command.options);
 }
 
 /** All engines take the same path: build the task, run the engine, and print its answer. */
-async function check(host: Host, spec: string, given: CheckFlags, cache: ResultCache | undefined): Promise<number> {
+async function check(host: Host, spec: string, given: CheckFlags, options: readonly Option[], cache?: ResultCache): Promise<number> {
   const { io } = host;
-  refuseOptions(given);
+  const typed = options.flatMap(({ long }) => long ?? []);
+  refuseOptions(given, typed);
   const explorer = hostedExplorer(io.cwd);
   const own = given.engine === 'embedded';
   const flags = own && given.shard === undefined ? { ...given, seed: given.seed ?? anySeed() } : given;
@@ -192,9 +201,8 @@ async function check(host: Host, spec: string, given: CheckFlags, cache: ResultC
       if (flags.simulate === undefined) checkOutput(io.cwd, flags.traceOut);
       else checkFolder(io.cwd, flags.traceOut);
     }
-    // The code for TLC and Apalache is only loaded when it is needed.
-    task = own ? await embeddedTask(host, spec, flags) : await (await import('../../workflows/check/external.ts')).externalTask(host, spec, flags);
-    for (const warning of task.warnings ?? []) io.err(`Warning: ${warning}\n`);
+    task = await checkTask({ cwd: io.cwd, argv: host.argv }, spec, flags);
+    for (const warning of task.warnings) io.err(`Warning: ${warning}\n`);
     const models = [{ spec, config: flags.config }];
     const keepShare = await beginShare(host, flags.shard, (find) => [find.readByModels(io.cwd, models, flags.library)]);
     const entry = cache?.entry<Answer>('check', ...taskInputs(io.cwd, task), ...whyNotCached(given));
@@ -204,7 +212,7 @@ async function check(host: Host, spec: string, given: CheckFlags, cache: ResultC
     else if (answer.verdict === 'ok' && answer.cached !== true) entry?.keep(answer);
     // If the embedded engine fails before the search starts, that is an error of the command.
     if (own && answer.search === undefined && answer.error !== undefined) throw answer.error;
-    const choseWorkers = host.argv.some((word) => /^--workers(=|$)/.test(word));
+    const choseWorkers = typed.includes('--workers');
     const advice = own && !choseWorkers && flags.quiet !== true ? workersNote(task.question, answer, availableParallelism()) : undefined;
     if (advice !== undefined) io.err(`${advice}\n`);
     return printAnswer(host, task, answer, flags, await explorerOf(task, answer, flags, explorer), keepShare);
@@ -216,13 +224,13 @@ async function check(host: Host, spec: string, given: CheckFlags, cache: ResultC
       return engineFailed(host, error, flags.json === true);
     }
     if (error instanceof TlaError && own && flags.json === true) {
-      const command = task?.command ?? commandLine(host, flags.seed ?? 0, flags.simulate !== undefined);
+      const command = task?.command ?? seededCommand(host.argv, flags.seed ?? 0, flags.simulate !== undefined);
       const nothing = stoppedAnswer('', error.message, undefined);
       io.out(`${JSON.stringify(answerDocument({ ...nothing, verdict: 'error', error }, undefined, command))}\n`);
     }
     throw error;
   } finally {
-    task?.close();
+    task?.close?.();
   }
 }
 
@@ -240,14 +248,14 @@ async function ask(host: Host, task: Task, flags: CheckFlags, onPrint: () => voi
   // The embedded engine blocks its thread, so the output for a forced stop has to be prepared in advance.
   const setLastWords = (progress: Progress | undefined): void => {
     if (engine.name !== 'embedded') return;
-    const stdout = textOf(host, task, stoppedAnswer(engine.version, 'interrupted', progress), flags, []);
+    const stdout = outputOf(host, task, stoppedAnswer(engine.version, 'interrupted', progress), flags, []);
     // Saving a large search takes a while. A second Ctrl-C skips it.
     const patience = flags.checkpoint === undefined ? {} : { patience: 10 * 60_000 };
     io.lastWords({ stdout, stderr: '', exitCode: EXIT.incomplete, ...patience });
   };
   setLastWords(undefined);
-  const search = (): Promise<Answer> =>
-    engine.check({
+  try {
+    const answer = await engine.check({
       ...question,
       onProgress(progress) {
         if (progress.seconds - spoken > 1) {
@@ -270,8 +278,6 @@ async function ask(host: Host, task: Task, flags: CheckFlags, onPrint: () => voi
       overflowed: () => io.overflowed?.(),
       ...(io.inParts === undefined ? {} : { inParts: io.inParts }),
     });
-  try {
-    const answer = await search();
     // A search with random choices writes no checkpoint, so the folder may not exist.
     const saved = answer.message === 'interrupted' && flags.checkpoint !== undefined && isFolder(io.cwd, flags.checkpoint);
     return saved ? { ...answer, message: `interrupted; --resume continues the search saved in ${flags.checkpoint}` } : answer;
@@ -301,12 +307,7 @@ export function mergeBehaviours(host: Host, shares: Shares, { json }: JsonFlag):
 }
 
 /** A link that opens the last state of a counterexample in the explorer. */
-async function explorerOf(
-  { files }: Task,
-  { trace, property }: Answer,
-  flags: CheckFlags,
-  hosted: string | undefined,
-): Promise<string | undefined> {
+async function explorerOf({ files }: Task, { trace, property }: Answer, flags: CheckFlags, hosted?: string): Promise<string | undefined> {
   if (trace === undefined) return undefined;
   const { linkText, linkToTrace } = await import('./check-links.ts');
   const link = linkToTrace(files, flags, trace, property);
@@ -326,10 +327,10 @@ function printAnswer(host: Host, task: Task, found: Answer, flags: CheckFlags, e
   const answer = wantsCoverage(flags) ? found : withoutCoverage(found);
   const notes = writeTrace(io.cwd, answer, flags);
   if (flags.json === true) for (const note of notes) io.err(`${note}\n`);
-  io.out(textOf(host, task, answer, flags, notes, explorer));
+  io.out(outputOf(host, task, answer, flags, notes, explorer));
   const exit = flags.failOnVacuity === true && vacuityOf(answer, subject).length > 0 ? EXIT.incomplete : exitOf(answer, coverageRequired);
   if (flags.shard !== undefined) {
-    const told = (more: Partial<CheckFlags>): string => textOf(host, task, answer, { ...flags, ...more }, notes, explorer);
+    const told = (more: Partial<CheckFlags>): string => outputOf(host, task, answer, { ...flags, ...more }, notes, explorer);
     const kept: Found = { exit, text: told({ json: false, quiet: exit === EXIT.ok }), document: told({ json: true }), report: report() };
     keepShare(kept);
   }
@@ -341,27 +342,19 @@ function exitOf({ verdict, error, search }: Answer, required: ReturnType<typeof 
   return verdict === 'error' ? exitCodeOf(error?.errorClass ?? 'evaluation') : EXIT[verdict];
 }
 
-function textOf(
-  { io }: Host,
-  { subject, files, command, warnings: before = [] }: Task,
-  answer: Answer,
-  flags: CheckFlags,
-  notes: readonly string[],
-  explorer?: string,
-): string {
+function outputOf({ io }: Host, task: Task, answer: Answer, flags: CheckFlags, notes: readonly string[], explorer?: string): string {
+  const { subject, files, command } = task;
   // The comment is about the model as the configuration has it.
   const isConfigured = !hasOverrides(flags) && flags.deadlock && flags.simulate === undefined;
   const expected = isConfigured ? expectedNote(files.config, subject, answer) : undefined;
   if (flags.json === true) {
-    const warnings = [...before, ...(answer.warnings ?? [])];
+    const warnings = [...task.warnings, ...(answer.warnings ?? [])];
     return `${JSON.stringify({ ...answerDocument(answer, subject.steps, command, explorer), expected, ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
   }
   return answerText(withInnerNames(answer, files), subject, {
     ...pageStyle(io),
-    quiet: flags.quiet === true,
-    wholeStates: flags.wholeStates,
+    ...flags,
     coverageRequired: demandOf(flags),
-    failOnVacuity: flags.failOnVacuity,
     command,
     explorer,
     notes: expected === undefined || (expected.met === true && flags.quiet === true) ? notes : [...notes, expected.message],

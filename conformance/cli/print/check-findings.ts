@@ -1,9 +1,19 @@
 /** Converts the answer of any engine into findings: one for each property, and one for the search itself. */
 
 import { basename } from 'node:path';
-import { meetsDemand, summarizeCoverage } from '../../checker/index.ts';
+import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../checker/index.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
-import { actionText, claimText, covers, ENGINE_TITLES, type SpaceTime, type Subject, spaceTime, unevaluated } from '../../runner/index.ts';
+import {
+  actionText,
+  claimText,
+  covers,
+  ENGINE_TITLES,
+  type SpaceTime,
+  type Subject,
+  spaceTime,
+  unevaluated,
+  vacuityOf,
+} from '../../runner/index.ts';
 import {
   colorsFor,
   coverageFinding,
@@ -18,8 +28,8 @@ import {
   type Report,
   type TraceStep,
 } from '../../runner/index-node.ts';
+import { vacuityProblem } from '../../workflows/index.ts';
 import { type CheckReportOptions, reasonLines, reasonText, shownTrace } from './check.ts';
-import { vacuityFindings } from './check-vacuity.ts';
 import { traceText } from './trace.ts';
 
 /** One check. `property` is its name in the engine's answer. */
@@ -37,7 +47,7 @@ export function checkReport(answer: Answer, subject: Subject, options: CheckRepo
   const suite = `${subject.module} (${subject.config})${engine === 'embedded' ? '' : ` by ${ENGINE_TITLES[engine]}`}`;
   const findings = [
     ...searchFindings(suite, answer, subject, options),
-    ...coverageFindings(suite, answer, subject, options),
+    ...coverageFindings(suite, answer, subject.spec, options.coverageRequired),
     ...vacuityFindings(suite, answer, subject, options.failOnVacuity === true),
   ].map((finding) => (answer.cached ? { ...finding, cached: answer.cached } : finding));
   const report = { findings, claim: claimText(answer, subject), command: options.command };
@@ -67,11 +77,8 @@ function exhibitsOf(answer: Answer, { coverage, levels = [] }: NonNullable<Answe
 
 function wayOf(trace: NonNullable<Answer['trace']>): SpaceTime {
   const { variables, states } = shownTrace(trace);
-  return spaceTime(
-    trace.heap,
-    variables,
-    states.map(({ action, values }) => ({ label: actionText(trace.heap, action), action, values })),
-  );
+  const steps = states.map(({ action, values }) => ({ label: actionText(trace.heap, action), action, values }));
+  return spaceTime(trace.heap, variables, steps);
 }
 
 /** One search checks all properties at once, so its time goes to the finding for the search, or to the violated property. */
@@ -147,7 +154,8 @@ function problemOf(answer: Answer, subject: Subject): Partial<Problem> & Pick<Pr
   const whole: Place = { file: subject.spec, line: 1 };
   const at = (name: string | undefined): readonly Place[] => {
     const loc = subject.definitionOf(name) ?? subject.formulaOf(name);
-    return loc === undefined ? (search === undefined ? [whole] : []) : [placeAt(loc)];
+    if (loc !== undefined) return [placeAt(loc)];
+    return search === undefined ? [whole] : [];
   };
   const unknown = unevaluated(answer, subject);
   const failure = (text: string): ReturnType<typeof problemOf> => ({
@@ -197,15 +205,18 @@ function detailsOf({ trace }: Answer, subject: Subject, error = ''): Pick<Proble
 }
 
 /** With --require-coverage, coverage affects the exit code, so it gets its own finding. */
-function coverageFindings(
-  suite: string,
-  { verdict, search }: Answer,
-  { spec }: Subject,
-  { coverageRequired }: CheckReportOptions,
-): readonly Finding[] {
+function coverageFindings(suite: string, { verdict, search }: Answer, spec: string, coverageRequired: CoverageDemand): readonly Finding[] {
   if (coverageRequired === false || verdict !== 'ok') return [];
   const coverage = search?.coverage ?? [];
   const details = (): string => coverageTable(coverage, undefined, colorsFor(false));
   const { full } = summarizeCoverage(coverage);
   return [coverageFinding(suite, meetsDemand(coverage, coverageRequired), full, [{ file: spec, line: 1 }], details)];
+}
+
+function vacuityFindings(suite: string, answer: Answer, subject: Subject, isFailure: boolean): readonly Finding[] {
+  return vacuityOf(answer, subject).map((warning) => {
+    const { property, loc } = warning;
+    const name = `vacuity of ${property}${loc === undefined ? '' : ` at ${loc.line}:${loc.col}`}`;
+    return problemFinding({ suite, name, seconds: 0 }, isFailure ? 'failed' : 'noted', vacuityProblem(warning, subject));
+  });
 }

@@ -1,58 +1,17 @@
 /** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
+
 import { basename, dirname } from 'node:path';
-import type { AuditSummary, VacuityWarning } from '../../checker/index.ts';
 import { auditText, type Mark } from '../../runner/index.ts';
-import {
-  type Colors,
-  type Counts,
-  cachedText,
-  type Exhibits,
-  type Finding,
-  NO_EXHIBITS,
-  type Problem,
-  problemFinding,
-  type Report,
-} from '../../runner/index-node.ts';
+import { type Colors, cachedText, type Exhibits, type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../runner/index-node.ts';
 import { alignColumns, counted, duration, grouped, INTERRUPTED, joinBlocks, oneLine, roundSeconds, sumOf } from '../../support/index.ts';
+import type { FolderPlan, Row } from '../../workflows/index.ts';
 import { EXIT } from '../shared/host.ts';
+import { emptyShareFinding } from '../shared/shards.ts';
 import { type PageStyle, paragraph } from './layout.ts';
 
-/** The result of one configuration. It is plain data, because it travels between threads and between machines. */
-export interface Row {
-  readonly config: string;
-  /** Undefined if the module or the expectation could not be determined. */
-  readonly spec?: string;
-  readonly expected?: string;
-  readonly status: 'passed' | 'unexpected' | 'error' | 'incomplete' | 'vacuous';
-  /** The verdict in the words of an `expect` comment, if the check reached one. */
-  readonly found?: string;
-  readonly counts: Counts;
-  readonly seconds: number;
-  readonly exit: number;
-  /** The reason why the status is not `passed`. */
-  readonly problem?: Problem;
-  readonly warnings: readonly (Problem & { readonly parts?: VacuityWarning['parts'] })[];
-  readonly testedParts?: readonly string[] | undefined;
-  /** The parts of properties that this model leaves untested, each with configurations that test it. */
-  readonly testedElsewhere?: readonly (Pick<Problem, 'message' | 'places'> & { readonly by: readonly string[] })[];
-  /** The command that checks only this model. */
-  readonly command?: string;
-  readonly bounds?: string | undefined;
-  readonly audit?: AuditSummary | undefined;
-  /** Set if the row came from `--cache`. `notCached` says why it could not be stored there. */
-  readonly cached?: true;
-  readonly notCached?: string | undefined;
-  /** For a model that did not pass: the document that `check --json` prints, and the diagram of its counterexample. */
-  readonly document?: object;
-  readonly ways?: Exhibits['ways'];
-}
-
-export interface FolderRun {
+export interface FolderRun extends Pick<FolderPlan, 'leftOut' | 'foreign'> {
   readonly folder: string;
   readonly rows: readonly Row[];
-  readonly leftOut: readonly { readonly config: string; readonly mark: Mark }[];
-  /** The `.cfg` files of other programs. */
-  readonly foreign: readonly string[];
   readonly failOnVacuity: boolean;
   /** Set if the rows are only one machine's share. A share may be empty, if there are more machines than models. */
   readonly share?: string;
@@ -60,12 +19,16 @@ export interface FolderRun {
   readonly command: string;
 }
 
-/** An unexpected result comes first, then the first error, and then a check that showed too little. */
-export function folderExit({ rows, share }: FolderRun): number {
-  const worst = (['unexpected', 'error', 'incomplete', 'vacuous'] as const).flatMap(
-    (status) => rows.find((row) => row.status === status) ?? [],
-  );
-  return worst[0]?.exit ?? (rows.length === 0 && share === undefined ? EXIT.incomplete : EXIT.ok);
+/** An unexpected result comes first, then an error, and then a check that showed too little. */
+function folderVerdict({ rows, share }: FolderRun): 'ok' | 'unexpected' | 'error' | 'incomplete' {
+  if (rows.some(({ status }) => status === 'unexpected')) return 'unexpected';
+  if (rows.some(({ status }) => status === 'error')) return 'error';
+  return rows.every(({ status }) => status === 'passed') && (rows.length > 0 || share !== undefined) ? 'ok' : 'incomplete';
+}
+
+export function folderExit(run: FolderRun): number {
+  const error = run.rows.find(({ status }) => status === 'error')?.exit ?? EXIT.internal;
+  return { ok: EXIT.ok, unexpected: EXIT.divergence, error, incomplete: EXIT.incomplete }[folderVerdict(run)];
 }
 
 export interface FolderStyle extends PageStyle {
@@ -160,11 +123,8 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
     [having('vacuous'), 'vacuous'],
   );
   const warnings = sumOf(rows, (row) => row.warnings.length);
-  const states = counted(
-    sumOf(rows, (row) => row.counts.distinct ?? 0),
-    'state',
-  );
-  const figures = [states, duration(seconds), ...(warnings === 0 ? [] : [counted(warnings, 'warning')])].join(', ');
+  const states = sumOf(rows, (row) => row.counts.distinct ?? 0);
+  const figures = [counted(states, 'state'), duration(seconds), ...(warnings === 0 ? [] : [counted(warnings, 'warning')])].join(', ');
   const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
   const start = rows.some((row) => row.problem?.message === INTERRUPTED) ? 'Interrupted: ' : '';
   const audited = auditText(...rows.map(({ audit }) => audit));
@@ -173,14 +133,13 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
 
 export function folderDocument(run: FolderRun): object {
   const { folder, rows, leftOut, foreign, share, seconds, command } = run;
-  const exit = folderExit(run);
   const models = rows.map(({ config, spec, expected, status, found, counts, seconds: time, problem, warnings, ...row }) => ({
     ...{ config, spec, status, expected, found, ...counts, seconds: roundSeconds(time), cached: row.cached },
     ...{ message: problem?.message, details: problem?.details, places: problem?.places },
     warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
     ...{ testedElsewhere: row.testedElsewhere, bounds: row.bounds, audit: row.audit, command: row.command, check: row.document },
   }));
-  const verdict = exit === EXIT.ok ? 'ok' : exit === EXIT.divergence ? 'unexpected' : exit === EXIT.incomplete ? 'incomplete' : 'error';
+  const verdict = folderVerdict(run);
   return { verdict, folder, share, models, leftOut, foreign, seconds: roundSeconds(seconds), message: folderClaim(run), command };
 }
 
@@ -200,10 +159,7 @@ export function folderReport(run: FolderRun): Report {
   const leftOut = run.leftOut.map(
     ({ config, mark }): Finding => ({ ...of(config), verdict: 'undecided', message: `left out, because it is marked ${mark}` }),
   );
-  const isEmptyShare = run.rows.length === 0 && run.share !== undefined;
-  const empty: readonly Finding[] = isEmptyShare
-    ? [{ suite: 'shares', name: `${run.share}, which is empty`, seconds: 0, verdict: 'passed' }]
-    : [];
+  const empty = run.rows.length === 0 && run.share !== undefined ? [emptyShareFinding(run.share)] : [];
   return { findings: [...checked, ...empty, ...leftOut], claim: folderClaim(run), command: run.command, exhibits: () => exhibitsOf(run) };
 }
 

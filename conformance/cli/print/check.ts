@@ -1,13 +1,20 @@
 /** Prints the answer of any engine as text and as JSON. Figures that an engine does not report are left out. */
 
-import { type ActionLabel, type CoverageDemand, formatLoc, type Loc, type Reason, type Trace } from '../../checker/index.ts';
+import {
+  type ActionLabel,
+  type CoverageDemand,
+  formatLoc,
+  type Loc,
+  type Reason,
+  type Trace,
+  type VacuityWarning,
+} from '../../checker/index.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
-import { claimsOf, claimText, ENGINE_TITLES, type Subject, unevaluated } from '../../runner/index.ts';
+import { claimsOf, claimText, ENGINE_TITLES, inAlgorithm, type Subject, unevaluated, vacuityLine, vacuityOf } from '../../runner/index.ts';
 import { type Colors, colorsFor, coverageLine, coverageTable, seeText } from '../../runner/index-node.ts';
 import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
-import { vacuityDocument, vacuityText } from './check-vacuity.ts';
 import { type PageStyle, paragraph } from './layout.ts';
 import { traceText } from './trace.ts';
 
@@ -17,6 +24,11 @@ const MIN_STATES_FOR_SIZE = 10_000;
 function reasonDocument({ formula, value, names, loc }: Reason): object {
   const entries = names.map((one): [string, string] => [one.name, one.value]);
   return { formula, value, names: Object.fromEntries(entries), file: loc.source.path, line: loc.line, col: loc.col };
+}
+
+function vacuityDocument(warning: VacuityWarning): object {
+  const { kind, property, message, loc } = inAlgorithm(warning);
+  return { kind, property, message, file: loc.source.path, line: loc.line, col: loc.col };
 }
 
 /** Longer values in a message are truncated. The trace shows them in full. */
@@ -125,7 +137,7 @@ export interface CheckReportOptions {
 
 export interface AnswerStyle extends PageStyle, Omit<CheckReportOptions, 'bounded'> {
   /** Print only the verdict and the last line. */
-  readonly quiet: boolean;
+  readonly quiet?: boolean;
   /** Print every variable in each state of a trace. */
   readonly wholeStates?: boolean | undefined;
   /** Lines about files that were written. */
@@ -140,16 +152,17 @@ export function answerText(answer: Answer, subject: Subject, style: AnswerStyle)
   if (!quiet) {
     if (trace !== undefined) parts.push(traceText(trace.heap, shownTrace(trace), { colors, columns, whole }).trimEnd());
     if (!isEvaluation(answer, subject)) parts.push(countsText(answer), actionsText(answer, colors));
-    parts.push(deadlockHelp(answer).join('\n'));
+    if (answer.verdict === 'deadlock') parts.push(DEADLOCK_HELP);
   }
   const coverage = search?.coverage ?? (coverageRequired === false ? undefined : []);
   if (coverage !== undefined && !quiet) parts.push(coverageTable(coverage, undefined, colors));
   // Coverage that affects the exit code is printed even with --quiet.
   else if (coverage !== undefined && coverageRequired !== false) parts.push(coverageLine(coverage, undefined, colors));
   const isFailure = style.failOnVacuity === true;
-  if (!quiet || isFailure) parts.push(vacuityText(answer, subject, isFailure, colors));
+  const label = isFailure ? colors.red('Error') : colors.yellow('Warning');
+  const vacuity = !quiet || isFailure ? vacuityOf(answer, subject).map((warning) => `${label} ${vacuityLine(warning)}`) : [];
   const last = [...notes, ...(quiet ? [] : [...seeText(explorer), `Repeat: ${command}`]), paragraph(claimText(answer, subject), reading)];
-  return joinBlocks([...parts, last]);
+  return joinBlocks([...parts, vacuity, last]);
 }
 
 /** Whether the embedded engine evaluated only assumptions. */
@@ -263,13 +276,8 @@ function actionsText({ actions = [], search, complete }: Answer, colors: Colors)
 }
 
 /** Explains a deadlock, because it is often the first error that a new user sees. */
-function deadlockHelp({ verdict }: Answer): readonly string[] {
-  if (verdict !== 'deadlock') return [];
-  return [
-    'In a deadlock, no step of the specification is possible.',
-    'If the system is allowed to stop in this state, use --no-deadlock, or CHECK_DEADLOCK FALSE in the configuration.',
-  ];
-}
+const DEADLOCK_HELP = `In a deadlock, no step of the specification is possible.
+If the system is allowed to stop in this state, use --no-deadlock, or CHECK_DEADLOCK FALSE in the configuration.`;
 
 /** Reports that TLC or Apalache failed. @returns the exit code */
 export function engineFailed({ io }: Host, error: EngineFailure, json: boolean): number {

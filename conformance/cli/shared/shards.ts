@@ -2,6 +2,7 @@
 
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
+import type { Finding } from '../../runner/index-node.ts';
 import { type Read, SHARDS, type Shard, type Shares, seenIn, shellLine, withList, writeShare } from '../../support/index-node.ts';
 import { EXIT, type Host } from './host.ts';
 
@@ -16,9 +17,12 @@ export function repeatedBy({ argv }: Host, [{ shard }]: Shares, isRandom: boolea
 export function reportEmptyShare(host: Host, { index, count }: Shard): number {
   const claim = `Share ${index} of ${count} of this run is empty.`;
   host.io.out(`${claim}\n`);
-  const finding = { suite: 'shares', name: `${index} of ${count}, which is empty`, seconds: 0, verdict: 'passed' } as const;
-  host.report({ findings: [finding], claim, command: shellLine(host.argv) });
+  host.report({ findings: [emptyShareFinding(`${index} of ${count}`)], claim, command: shellLine(host.argv) });
   return EXIT.ok;
+}
+
+export function emptyShareFinding(share: string): Finding {
+  return { suite: 'shares', name: `${share}, which is empty`, seconds: 0, verdict: 'passed' };
 }
 
 /** Saves this machine's result for `lockstep merge`. The list is what the shards have divided, if the options do not determine it. */

@@ -1,48 +1,80 @@
 /** Checks one model of `lockstep check FOLDER` in a thread, and compares its result with the expected one. */
 
 import { basename } from 'node:path';
-import { exitCodeOf, TlaError } from '../../checker/index.ts';
+import { type AuditSummary, exitCodeOf, TlaError } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { expectationText } from '../../runner/index.ts';
 import {
   briefText,
   type ConfigModel,
+  type Counts,
   countsOf,
+  type Exhibits,
   loadSharedModel,
   type Place,
   type Problem,
   placeAt,
   problemsOf,
+  type Report,
   refuseImpossible,
   verdictOf,
   wrongCounts,
   wrongVerdict,
 } from '../../runner/index-node.ts';
 import { type JobContext, ResultCache, shellLine } from '../../support/index-node.ts';
-import { answerDocument } from '../../cli/print/check.ts';
-import { checkReport } from '../../cli/print/check-findings.ts';
-import type { Row } from '../../cli/print/check-folder.ts';
-import { EXIT } from '../../cli/shared/host.ts';
-import { vacuityOfModel } from './vacuity.ts';
-import { type CheckFlags, embeddedTask, type Task, taskInputs } from './task.ts';
+import type { CheckFlags, CheckTask, Invocation } from './question.ts';
+import { checkTask, taskInputs } from './task.ts';
+import { vacuityOfModel, type Warning } from './vacuity.ts';
 
-export interface Job {
-  readonly cwd: string;
+/** The result of one configuration. It is plain data, because it travels between threads and between machines. */
+export interface Row {
+  readonly config: string;
+  /** Undefined if the module or the expectation could not be determined. */
+  readonly spec?: string;
+  readonly expected?: string;
+  readonly status: 'passed' | 'unexpected' | 'error' | 'incomplete' | 'vacuous';
+  /** The verdict in the words of an `expect` comment, if the check reached one. */
+  readonly found?: string;
+  readonly counts: Counts;
+  readonly seconds: number;
+  /** The exit code for an error in the model. */
+  readonly exit?: number;
+  /** The reason why the status is not `passed`. */
+  readonly problem?: Problem;
+  readonly warnings: readonly Warning[];
+  readonly testedParts?: readonly string[] | undefined;
+  /** The parts of properties that this model leaves untested, each with configurations that test it. */
+  readonly testedElsewhere?: readonly (Pick<Problem, 'message' | 'places'> & { readonly by: readonly string[] })[];
+  /** The command that checks only this model. */
+  readonly command?: string;
+  readonly bounds?: string | undefined;
+  readonly audit?: AuditSummary | undefined;
+  /** Set if the row came from `--cache`. `notCached` says why it could not be stored there. */
+  readonly cached?: true;
+  readonly notCached?: string | undefined;
+  /** For a model that did not pass: the document that `check --json` prints, and the diagram of its counterexample. */
+  readonly document?: object;
+  readonly ways?: Exhibits['ways'];
+}
+
+/** Its `argv` checks only this model. */
+export interface FolderJob extends Invocation {
   readonly model: ConfigModel;
   readonly flags: CheckFlags;
-  /** The arguments of `lockstep` that check only this model. */
-  readonly argv: readonly string[];
   /** The folder of `--cache`. */
   readonly cache?: string | undefined;
 }
 
+/** Presents an answer as the check of a single model does. */
+type Presenter = (answer: Answer, task: CheckTask) => { readonly report: Report; readonly document: object };
+
 /** A model that is known to have fewer states is checked faster without learning a layout for them. */
 const FEW_STATES = 4000;
 
-export async function work(job: Job, { progress }: JobContext<number>): Promise<Row> {
+export async function checkFolderJob(job: FolderJob, { progress }: JobContext<number>, present: Presenter): Promise<Row> {
   const { cwd, model, flags, argv } = job;
   try {
-    const task = await embeddedTask({ io: { cwd }, argv }, model.spec, { ...flags, config: model.config }, loadSharedModel);
+    const task = await checkTask(job, model.spec, { ...flags, config: model.config }, loadSharedModel);
     refuseImpossible(model.expectation, task.subject, model.loc);
     let notCached: string | undefined;
     const cache = job.cache === undefined ? undefined : new ResultCache(cwd, job.cache, (why) => (notCached = why));
@@ -55,7 +87,7 @@ export async function work(job: Job, { progress }: JobContext<number>): Promise<
       ...((model.counts.distinct ?? FEW_STATES) < FEW_STATES && { layout: 'plain' }),
       onProgress: ({ distinct }) => progress(() => distinct),
     });
-    const row = rowOf(job, task, answer);
+    const row = rowOf(job, task, answer, present);
     if (row.status === 'passed') entry?.keep(row);
     return { ...row, notCached };
   } catch (error) {
@@ -67,7 +99,7 @@ export async function work(job: Job, { progress }: JobContext<number>): Promise<
 }
 
 /** The part of a row that is known before the check. */
-export function about({ model, argv }: Job): Pick<Row, 'config' | 'spec' | 'expected' | 'command'> {
+export function about({ model, argv }: FolderJob): Pick<Row, 'config' | 'spec' | 'expected' | 'command'> {
   return { config: model.config, spec: model.spec, expected: expectationText(model.expectation), command: shellLine(argv) };
 }
 
@@ -78,7 +110,8 @@ export function errorRow(config: string, error: TlaError): Row {
   return { config, status: 'error', counts: {}, seconds: 0, exit: exitCodeOf(errorClass), problem, warnings: [] };
 }
 
-function rowOf(job: Job, { subject, command, warnings: before = [] }: Task, answer: Answer): Row {
+function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Presenter): Row {
+  const { subject, command, warnings: before } = task;
   const { expectation, counts: recorded, loc, config } = job.model;
   const comment: Place = loc === undefined ? { file: config, line: 1 } : placeAt(loc);
   const remark = (rule: Problem['rule'], message: string): Problem => ({ rule, message, places: [comment], trace: [], details: '' });
@@ -90,13 +123,12 @@ function rowOf(job: Job, { subject, command, warnings: before = [] }: Task, answ
     ...{ ...about(job), command, counts, seconds: 0, bounds: subject.bounds, audit: answer.search?.audit },
     ...(found && { found: briefText(found) }),
     status: 'passed',
-    exit: EXIT.ok,
     warnings: [...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)), ...vacuity],
   };
   if (found !== undefined && wrong === undefined) return { ...row, testedParts: answer.search?.testedParts };
-  const report = checkReport(answer, subject, { bounded: false, coverageRequired: false, command });
+  const { report, document } = present(answer, task);
   const cause = problemsOf(report).find(({ isNoted }) => !isNoted)?.problem;
-  const failed = { ...row, document: answerDocument(answer, undefined, command), ways: report.exhibits?.().ways ?? [] };
+  const failed = { ...row, document, ways: report.exhibits?.().ways ?? [] };
   if (wrong !== undefined) {
     // If only the counts differ, the violation itself is the expected one.
     const violation = found !== undefined && wrongVerdict(expectation, found) !== undefined ? cause : undefined;
@@ -106,10 +138,10 @@ function rowOf(job: Job, { subject, command, warnings: before = [] }: Task, answ
       details: [violation.message, violation.details].join('\n').trim(),
       places: [...violation.places, comment],
     };
-    return { ...failed, status: 'unexpected', exit: EXIT.divergence, problem: problem ?? remark('unexpected', wrong) };
+    return { ...failed, status: 'unexpected', problem: problem ?? remark('unexpected', wrong) };
   }
   const problem =
     cause === undefined ? remark('incomplete', 'the check gave no verdict') : { ...cause, places: [...cause.places, comment] };
-  if (answer.verdict === 'incomplete') return { ...failed, status: 'incomplete', exit: EXIT.incomplete, problem };
+  if (answer.verdict === 'incomplete') return { ...failed, status: 'incomplete', problem };
   return { ...failed, status: 'error', exit: exitCodeOf(answer.error?.errorClass ?? 'evaluation'), problem };
 }

@@ -1,13 +1,14 @@
-/** Judges the vacuity warnings of a folder. Some model must test each part of each property. */
+/** Converts the vacuity warnings of a model into problems. */
+
+import type { VacuityWarning } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { type Subject, vacuityOf } from '../../runner/index.ts';
-import type { ConfigModel } from '../../runner/index-node.ts';
-import type { Row } from '../../cli/print/check-folder.ts';
-import { vacuityProblem } from '../../cli/print/check-vacuity.ts';
-import { EXIT } from '../../cli/shared/host.ts';
+import { type ConfigModel, type Problem, placeAt } from '../../runner/index-node.ts';
+
+export type Warning = Problem & { readonly parts?: VacuityWarning['parts'] };
 
 /** A warning keeps its `parts` only if another model may make up for it. An `expect vacuous` comment that is wrong gets a warning too. */
-export function vacuityOfModel({ vacuous = [], expectation }: ConfigModel, answer: Answer, subject: Subject): Row['warnings'] {
+export function vacuityOfModel({ vacuous = [], expectation }: ConfigModel, answer: Answer, subject: Subject): readonly Warning[] {
   const found = vacuityOf(answer, subject);
   const isExpected = (name: string): boolean => vacuous.some(({ property }) => property === name);
   const isVacuous = (name: string): boolean => found.some(({ property, isPartial }) => property === name && isPartial !== true);
@@ -23,19 +24,7 @@ export function vacuityOfModel({ vacuous = [], expectation }: ConfigModel, answe
   ];
 }
 
-/** Sets aside the warnings about parts that another model tests. If `isFailure`, any other vacuity warning fails its model. */
-export function judgeVacuity(rows: readonly Row[], isFailure: boolean): readonly Row[] {
-  const testers = new Map(rows.flatMap(({ config, testedParts = [] }) => testedParts.map((id) => [id, config] as const)));
-  return rows.map((row): Row => {
-    const covered = row.warnings.filter(({ parts }) => parts?.every((id) => testers.has(id)));
-    const testedElsewhere = covered.map(({ message, places, parts = [] }) => ({
-      message,
-      places,
-      by: [...new Set(parts.flatMap((id) => testers.get(id) ?? []))],
-    }));
-    const left = row.warnings.filter((warning) => !covered.includes(warning));
-    const problem = isFailure && row.status === 'passed' ? left.find(({ rule }) => rule === 'vacuity') : undefined;
-    const judged = { ...row, testedElsewhere, warnings: left.filter((warning) => warning !== problem) };
-    return problem === undefined ? judged : { ...judged, status: 'vacuous', exit: EXIT.incomplete, problem };
-  });
+export function vacuityProblem({ property, message, loc }: ReturnType<typeof vacuityOf>[number], subject: Subject): Problem {
+  const places = [loc === undefined ? { file: subject.spec, line: 1 } : placeAt(loc)];
+  return { rule: 'vacuity', message: `${property}: ${message}`, places, trace: [], details: '' };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { workersNote } from '../../../conformance/cli/print/check-workers.ts';
+import { workersNote } from '../../../conformance/cli/print/check-notes.ts';
 import { makeModel } from '../../../conformance/engines/index-node.ts';
 
 async function question(next: string) {

@@ -1,6 +1,7 @@
-/** Tells whether the check of a single model gave the verdict that its configuration expects. This never changes the exit code. */
+/** The remarks that follow the check of a single model. They never change the exit code. */
 import { formatLoc, type Source, TlaError } from '../../checker/index.ts';
-import type { Answer } from '../../engines/index.ts';
+import type { Answer, Question } from '../../engines/index.ts';
+import { whyAlone } from '../../engines/index-node.ts';
 import { commentsOf, expectationText, type Subject } from '../../runner/index.ts';
 import { refuseImpossible, verdictOf, wrongVerdict } from '../../runner/index-node.ts';
 
@@ -10,7 +11,7 @@ export interface ExpectedNote {
   readonly message: string;
 }
 
-/** Returns undefined if the configuration has no `expect` comment, or if the check ended without a verdict. */
+/** Compares the verdict with the configuration's `expect` comment. Returns undefined if either is missing. */
 export function expectedNote(config: Source, subject: Subject, answer: Answer): ExpectedNote | undefined {
   try {
     const { expect } = commentsOf(config);
@@ -26,4 +27,18 @@ export function expectedNote(config: Source, subject: Subject, answer: Answer): 
     if (!(error instanceof TlaError)) throw error;
     return { met: null, message: `Warning: ${error.loc === undefined ? config.path : formatLoc(error.loc)}: ${error.message}` };
   }
+}
+
+/** This threshold was chosen, not measured. It keeps the advice away from short searches, in which each thread must first warm up. */
+const LONG_SECONDS = 30;
+
+/** Suggests more threads after a long search on one. */
+export function workersNote(
+  { model, workers = 1, simulate }: Question,
+  { seconds, cached }: Pick<Answer, 'seconds' | 'cached'>,
+  cores: number,
+): string | undefined {
+  if (workers > 1 || cores < 2 || seconds < LONG_SECONDS || cached === true || simulate !== undefined) return undefined;
+  if (model === undefined || whyAlone(model.model) !== undefined) return undefined;
+  return `This search used 1 of ${cores} cores. With --workers auto it may finish sooner, but needs more memory.`;
 }

@@ -1,0 +1,101 @@
+/** Selects the models below a folder, and checks them in threads. */
+
+import { totalmem } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
+import type { Mark } from '../../runner/index.ts';
+import { type ConfigModel, modelsBelow } from '../../runner/index-node.ts';
+import { grouped, INTERRUPTED, stopwatch } from '../../support/index.ts';
+import { type Ending, OPTIMIZE_LATER_STILL, type PoolOptions, type PoolWorker, runInPool } from '../../support/index-node.ts';
+import { about, type FolderJob, type Row } from './folder-job.ts';
+import type { CheckFlags } from './question.ts';
+
+/** Without a limit, an infinite model would keep the models behind it from ever starting. */
+const DEFAULT_SECONDS = 600;
+
+export interface FolderPlan extends ReturnType<typeof modelsBelow> {
+  readonly leftOut: readonly { readonly config: string; readonly mark: Mark }[];
+}
+
+/** The plan's `models` are those to check, the largest first. */
+export function planFolder(cwd: string, folder: string, { include }: CheckFlags): FolderPlan {
+  const found = modelsBelow(cwd, folder);
+  const isLeftOut = (mark: Mark | undefined): mark is Mark => mark !== undefined && mark !== include && include !== 'all';
+  const models = found.models.filter(({ mark }) => !isLeftOut(mark)).sort((a, b) => cost(b) - cost(a));
+  return { ...found, models, leftOut: found.models.flatMap(({ config, mark }) => (isLeftOut(mark) ? [{ config, mark }] : [])) };
+}
+
+/** Models of about the same size keep their order, so that a thread meets the models of one module together and resolves it once. */
+function cost({ counts: { generated }, mark }: ConfigModel): number {
+  if (generated === undefined) return mark === undefined ? 0 : Number.MAX_SAFE_INTEGER;
+  return generated < 100_000 ? 0 : generated;
+}
+
+/** The finished rows, and the number of states that each running job has found. */
+export interface FolderProgress {
+  readonly rows: Row[];
+  readonly running: Map<FolderJob, number>;
+}
+
+/** Adds a row to `progress` for each job. */
+export async function runFolder(jobs: readonly FolderJob[], pool: PoolOptions, flags: CheckFlags, progress: FolderProgress): Promise<void> {
+  const { rows, running } = progress;
+  const isOutOfMemory = memoryLimit(running, flags.memory);
+  setFlagsFromString(OPTIMIZE_LATER_STILL);
+  await runInPool(jobs, pool, async (worker: PoolWorker<FolderJob, number, Row>, job) => {
+    const seconds = flags.timeLimit ?? (job.model.mark === 'slow' ? Number.POSITIVE_INFINITY : DEFAULT_SECONDS);
+    const elapsed = stopwatch();
+    running.set(job, 0);
+    const ending = await worker.run(job, {
+      onMessage: (states) => running.set(job, states),
+      limit() {
+        if (elapsed() > seconds) return `stopped at the time limit of ${grouped(seconds)} s (--time-limit)`;
+        return isOutOfMemory(job) ? NO_MEMORY : undefined;
+      },
+    });
+    rows.push({ ...rowOf(job, ending, running.get(job) ?? 0), seconds: elapsed() });
+    running.delete(job);
+  });
+}
+
+const NO_MEMORY = 'stopped because the memory ran out';
+
+/** Returns a test that picks the job with the most states once the process uses too much memory, by default three quarters of the machine's. */
+function memoryLimit(running: ReadonlyMap<FolderJob, number>, given: number | undefined): (job: FolderJob) => boolean {
+  const bytes = given ?? 0.75 * Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  let picked: FolderJob | undefined;
+  return (job) => {
+    // The previous pick keeps its memory until its thread has ended.
+    if (picked !== undefined && running.has(picked)) return false;
+    if (running.get(job) === Math.max(...running.values()) && process.memoryUsage.rss() > bytes) picked = job;
+    return picked === job;
+  };
+}
+
+function rowOf(job: FolderJob, ending: Ending<Row>, states: number): Row {
+  if (ending.k === 'done') return ending.answer;
+  const row = { ...about(job), counts: states === 0 ? {} : { distinct: states }, seconds: 0, warnings: [] };
+  const problem = { places: [{ file: job.model.config, line: 1 }], trace: [], details: '' };
+  if (ending.k === 'crash' || ending.k === 'threw' || ending.k === 'outside') {
+    const message = `internal error: ${ending.message}`;
+    return { ...row, status: 'error', problem: { ...problem, rule: 'internal', message } };
+  }
+  const message = { interrupted: INTERRUPTED, limit: ending.message, memory: NO_MEMORY }[ending.k];
+  return { ...row, status: 'incomplete', problem: { ...problem, rule: 'incomplete', message } };
+}
+
+/** Sets aside the warnings about parts that another model tests. If `isFailure`, any other vacuity warning fails its model. */
+export function judgeVacuity(rows: readonly Row[], isFailure: boolean): readonly Row[] {
+  const testers = new Map(rows.flatMap(({ config, testedParts = [] }) => testedParts.map((id) => [id, config] as const)));
+  return rows.map((row): Row => {
+    const covered = row.warnings.filter(({ parts }) => parts?.every((id) => testers.has(id)));
+    const testedElsewhere = covered.map(({ message, places, parts = [] }) => ({
+      message,
+      places,
+      by: [...new Set(parts.flatMap((id) => testers.get(id) ?? []))],
+    }));
+    const left = row.warnings.filter((warning) => !covered.includes(warning));
+    const problem = isFailure && row.status === 'passed' ? left.find(({ rule }) => rule === 'vacuity') : undefined;
+    const judged = { ...row, testedElsewhere, warnings: left.filter((warning) => warning !== problem) };
+    return problem === undefined ? judged : { ...judged, status: 'vacuous', problem };
+  });
+}
