@@ -7,7 +7,7 @@ import { dropShare, Interrupted, lockstepCommand, outOfMemory, packageOf, type S
 import { escaping } from './print/terminal.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
 import { warnOfUnusedOptions } from './shared/no-effect.ts';
-import { type Failure as ReportedFailure, Reporting } from './shared/reporting.ts';
+import { type Failure, Reporting } from './shared/reporting.ts';
 
 /** Runs a command line (without the program's name). Never throws. @returns the exit code */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
@@ -19,11 +19,10 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   const documents = { cwd: io.cwd, out: io.out, err: safe.err, lastWords: io.lastWords };
   const reporting = new Reporting(argv, documents, packageOf().version, { workspace, summary });
   const counting: Io = {
-    cwd: io.cwd,
+    ...io,
     get columns() {
       return io.columns;
     },
-    colors: io.colors,
     isRead: io.isRead === true && !reporting.ownsStdout,
     get live() {
       return io.live;
@@ -35,10 +34,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
       else safe.out(text);
     },
     err: safe.err,
-    interrupted: () => io.interrupted(),
     lastWords: (words) => io.lastWords(reporting.lastWords(safe.words(words))),
-    ...(io.inParts && { inParts: io.inParts }),
-    overflowed: () => io.overflowed?.(),
   };
   const host: Host = {
     io: counting,
@@ -54,9 +50,14 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     reporting.end(code);
     return code;
   } catch (error) {
+    // Commander also throws after `--help` and `--version`.
+    if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
     const failure = explain(error, argv, counting);
-    if (argv.includes('--json') && !answered && failure.document !== undefined) safe.out(`${JSON.stringify(failure.document)}\n`);
-    if (failure.problem !== undefined) reporting.fail(failure.problem, failure.code);
+    const { rule, message } = failure.problem;
+    const details = error instanceof TlaError ? errorDocument(error) : { class: rule, message };
+    const document = rule === 'incomplete' ? { verdict: rule, message } : { verdict: 'error', error: details };
+    if (argv.includes('--json') && !answered) safe.out(`${JSON.stringify(document)}\n`);
+    reporting.fail(failure.problem, failure.code);
     return failure.code;
   }
 }
@@ -91,42 +92,27 @@ async function createProgram(host: Host, begin: () => void): Promise<Command> {
   return program;
 }
 
-interface Failure {
-  readonly code: number;
-  readonly document: unknown;
-  /** The failure for the reporters. Undefined after `--help` and `--version`. */
-  readonly problem: ReportedFailure | undefined;
-}
-
 /** Prints an error on stderr. A stack trace is only shown with LOCKSTEP_DEBUG. */
-function explain(error: unknown, argv: readonly string[], io: Io): Failure {
+function explain(error: unknown, argv: readonly string[], io: Io): { readonly code: number; readonly problem: Failure } {
   const colors = colorsFor(io.colors);
-  if (error instanceof CommanderError) {
-    // Commander has already printed its message or the help.
-    const code = error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-    if (code === EXIT.ok) return { code, document: undefined, problem: undefined };
-    const message = error.message.replace(/^error: /, '');
-    return { code, document: { verdict: 'error', error: { class: 'usage', message } }, problem: { rule: 'usage', message } };
-  }
+  // Commander has already printed its message.
+  if (error instanceof CommanderError)
+    return { code: EXIT.usage, problem: { rule: 'usage', message: error.message.replace(/^error: /, '') } };
   if (error instanceof TlaError) {
     io.err(error.loc === undefined ? `${colors.red('error:')} ${error.render()}\n` : `${error.render()}\n`);
     const { errorClass, message, loc } = error;
     const problem = { rule: errorClass, message, places: loc === undefined ? [] : [placeAt(loc)], details: error.render() };
-    return { code: exitCodeOf(errorClass), document: { verdict: 'error', error: errorDocument(error) }, problem };
+    return { code: exitCodeOf(errorClass), problem };
   }
   if (error instanceof Interrupted || outOfMemory(error)) {
     const message = error instanceof Interrupted ? 'interrupted' : 'out of memory';
     io.err(`${colors.yellow('incomplete:')} ${message}\n`);
-    return { code: EXIT.incomplete, document: { verdict: 'incomplete', message }, problem: { rule: 'incomplete', message } };
+    return { code: EXIT.incomplete, problem: { rule: 'incomplete', message } };
   }
   const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   io.err(`${colors.red('internal error:')} ${message}\n${reportText(argv)}\n`);
   if (process.env.LOCKSTEP_DEBUG !== undefined && error instanceof Error) io.err(`${error.stack ?? ''}\n`);
-  return {
-    code: EXIT.internal,
-    document: { verdict: 'error', error: { class: 'internal', message } },
-    problem: { rule: 'internal', message },
-  };
+  return { code: EXIT.internal, problem: { rule: 'internal', message } };
 }
 
 function reportText(argv: readonly string[]): string {
@@ -139,7 +125,8 @@ function reportText(argv: readonly string[]): string {
   ].join('\n');
 }
 
-type Register = (program: Command, host: Host) => void;
+/** `define` is for tab completion, which needs the definitions of the other commands. */
+type Register = (program: Command, host: Host, define: typeof addCommands) => void;
 
 interface Entry {
   readonly name: string;
@@ -151,171 +138,150 @@ interface Entry {
   load(): Promise<Register>;
 }
 
-interface Group {
-  readonly title: string;
-  readonly entries: readonly Entry[];
-}
+/** The commands, by their heading and in the order of the help. */
+const GROUPS: Readonly<Record<string, readonly Entry[]>> = {
+  'Check a specification:': [
+    {
+      name: 'check',
+      summary: 'model-check a TLA+ specification',
+      example: 'check Spec.tla',
+      load: async () => (await import('./commands/check.ts')).registerCheck,
+    },
+    {
+      name: 'crosscheck',
+      summary: 'check the same models with every installed engine, and compare the answers',
+      example: 'crosscheck Spec.tla',
+      load: async () => (await import('./commands/crosscheck.ts')).registerCrosscheck,
+    },
+    {
+      name: 'tlc',
+      summary: "check a specification with TLC's options and output, for tools that start TLC",
+      example: 'tlc -config Spec.cfg Spec.tla',
+      load: async () => (await import('./commands/tlc.ts')).registerTlc,
+    },
+    {
+      name: 'pcal',
+      summary: 'translate PlusCal algorithms',
+      example: 'pcal Spec.tla',
+      load: async () => (await import('./commands/pcal.ts')).registerPcal,
+    },
+    {
+      name: 'explore',
+      summary: 'step through a protocol or a specification in the browser',
+      example: 'explore raft',
+      load: async () => (await import('./commands/explore.ts')).registerExplore,
+    },
+  ],
+  'Compare code with its specification:': [
+    {
+      name: 'init',
+      summary: 'create a small project: a specification, its code, and a test that compares them',
+      example: 'init my-protocol',
+      load: async () => (await import('./commands/init.ts')).registerInit,
+    },
+    {
+      name: 'conform',
+      summary: 'check that code and specification take the same steps',
+      example: 'conform paxos --model small',
+      load: async () => (await import('./commands/conform.ts')).registerConform,
+    },
+    {
+      name: 'replay',
+      summary: "replay a model checker's traces against specification and code",
+      example: 'replay raft traces/',
+      load: async () => (await import('./commands/replay.ts')).registerReplay,
+    },
+    {
+      name: 'mutate',
+      summary: 'plant bugs in a specification or in code, and check that each is caught',
+      example: 'mutate paxos',
+      load: async () => (await import('./commands/mutate.ts')).registerMutate,
+    },
+    {
+      name: 'review',
+      summary: 'show how a change affects the protocols, before you merge it',
+      example: 'review main',
+      load: async () => (await import('./commands/review.ts')).registerReview,
+    },
+    {
+      name: 'merge',
+      summary: 'combine the results of a run that was split with --shard',
+      example: 'merge lockstep-shards',
+      load: async () => (await import('./commands/merge.ts')).registerMerge,
+    },
+    {
+      name: 'codegen',
+      summary: "write TypeScript types for a specification's variables, messages and actions",
+      example: 'codegen Spec.tla --out types.ts',
+      load: async () => (await import('./commands/codegen.ts')).registerCodegen,
+    },
+  ],
+  'Test clusters:': [
+    {
+      name: 'simulate',
+      summary: 'run clusters in a deterministic simulator that injects faults',
+      example: 'simulate raft --seeds 20',
+      load: async () => (await import('./commands/simulate.ts')).registerSimulate,
+    },
+    {
+      name: 'validate',
+      summary: 'check the logs of a program or a cluster against the specification',
+      example: 'validate logs/',
+      load: async () => (await import('./commands/validate.ts')).registerValidate,
+    },
+  ],
+  'Run a cluster:': [
+    {
+      name: 'cluster',
+      summary: 'run a cluster on this machine',
+      example: 'cluster --nodes 3',
+      load: async () => (await import('./commands/cluster.ts')).registerCluster,
+    },
+    {
+      name: 'node',
+      summary: 'run one server of a cluster',
+      example: 'node --name n1 --peers n1=127.0.0.1:7001 --data n1',
+      load: async () => (await import('./commands/node.ts')).registerNode,
+    },
+    {
+      name: 'backup',
+      summary: 'write all keys and values of a running cluster to a file',
+      example: 'backup http://127.0.0.1:6480',
+      load: async () => (await import('./commands/backup.ts')).registerBackup,
+    },
+    {
+      name: 'restore',
+      summary: 'load a backup into a running cluster',
+      example: 'restore monday.ndjson.gz http://127.0.0.1:6480',
+      load: async () => (await import('./commands/backup.ts')).registerRestore,
+    },
+  ],
+  'Set up:': [
+    {
+      name: 'engines',
+      summary: 'install TLC and Apalache, and check what is installed',
+      example: 'engines doctor',
+      load: async () => (await import('./commands/engines.ts')).registerEngines,
+    },
+    {
+      name: 'completion',
+      summary: 'print a script for tab completion in your shell',
+      example: 'completion bash',
+      load: async () => (await import('./commands/completion.ts')).registerCompletion,
+    },
+  ],
+};
 
-/** The commands, in the order of the help. */
-const GROUPS: readonly Group[] = [
-  {
-    title: 'Check a specification:',
-    entries: [
-      {
-        name: 'check',
-        summary: 'model-check a TLA+ specification',
-        example: 'check Spec.tla',
-        load: async () => (await import('./commands/check.ts')).registerCheck,
-      },
-      {
-        name: 'crosscheck',
-        summary: 'check the same models with every installed engine, and compare the answers',
-        example: 'crosscheck Spec.tla',
-        load: async () => (await import('./commands/crosscheck.ts')).registerCrosscheck,
-      },
-      {
-        name: 'tlc',
-        summary: "check a specification with TLC's options and output, for tools that start TLC",
-        example: 'tlc -config Spec.cfg Spec.tla',
-        load: async () => (await import('./commands/tlc.ts')).registerTlc,
-      },
-      {
-        name: 'pcal',
-        summary: 'translate PlusCal algorithms',
-        example: 'pcal Spec.tla',
-        load: async () => (await import('./commands/pcal.ts')).registerPcal,
-      },
-      {
-        name: 'explore',
-        summary: 'step through a protocol or a specification in the browser',
-        example: 'explore raft',
-        load: async () => (await import('./commands/explore.ts')).registerExplore,
-      },
-    ],
-  },
-  {
-    title: 'Compare code with its specification:',
-    entries: [
-      {
-        name: 'init',
-        summary: 'create a small project: a specification, its code, and a test that compares them',
-        example: 'init my-protocol',
-        load: async () => (await import('./commands/init.ts')).registerInit,
-      },
-      {
-        name: 'conform',
-        summary: 'check that code and specification take the same steps',
-        example: 'conform paxos --model small',
-        load: async () => (await import('./commands/conform.ts')).registerConform,
-      },
-      {
-        name: 'replay',
-        summary: "replay a model checker's traces against specification and code",
-        example: 'replay raft traces/',
-        load: async () => (await import('./commands/replay.ts')).registerReplay,
-      },
-      {
-        name: 'mutate',
-        summary: 'plant bugs in a specification or in code, and check that each is caught',
-        example: 'mutate paxos',
-        load: async () => (await import('./commands/mutate.ts')).registerMutate,
-      },
-      {
-        name: 'review',
-        summary: 'show how a change affects the protocols, before you merge it',
-        example: 'review main',
-        load: async () => (await import('./commands/review.ts')).registerReview,
-      },
-      {
-        name: 'merge',
-        summary: 'combine the results of a run that was split with --shard',
-        example: 'merge lockstep-shards',
-        load: async () => (await import('./commands/merge.ts')).registerMerge,
-      },
-      {
-        name: 'codegen',
-        summary: "write TypeScript types for a specification's variables, messages and actions",
-        example: 'codegen Spec.tla --out types.ts',
-        load: async () => (await import('./commands/codegen.ts')).registerCodegen,
-      },
-    ],
-  },
-  {
-    title: 'Test clusters:',
-    entries: [
-      {
-        name: 'simulate',
-        summary: 'run clusters in a deterministic simulator that injects faults',
-        example: 'simulate raft --seeds 20',
-        load: async () => (await import('./commands/simulate.ts')).registerSimulate,
-      },
-      {
-        name: 'validate',
-        summary: 'check the logs of a program or a cluster against the specification',
-        example: 'validate logs/',
-        load: async () => (await import('./commands/validate.ts')).registerValidate,
-      },
-    ],
-  },
-  {
-    title: 'Run a cluster:',
-    entries: [
-      {
-        name: 'cluster',
-        summary: 'run a cluster on this machine',
-        example: 'cluster --nodes 3',
-        load: async () => (await import('./commands/cluster.ts')).registerCluster,
-      },
-      {
-        name: 'node',
-        summary: 'run one server of a cluster',
-        example: 'node --name n1 --peers n1=127.0.0.1:7001 --data n1',
-        load: async () => (await import('./commands/node.ts')).registerNode,
-      },
-      {
-        name: 'backup',
-        summary: 'write all keys and values of a running cluster to a file',
-        example: 'backup http://127.0.0.1:6480',
-        load: async () => (await import('./commands/backup.ts')).registerBackup,
-      },
-      {
-        name: 'restore',
-        summary: 'load a backup into a running cluster',
-        example: 'restore monday.ndjson.gz http://127.0.0.1:6480',
-        load: async () => (await import('./commands/backup.ts')).registerRestore,
-      },
-    ],
-  },
-  {
-    title: 'Set up:',
-    entries: [
-      {
-        name: 'engines',
-        summary: 'install TLC and Apalache, and check what is installed',
-        example: 'engines doctor',
-        load: async () => (await import('./commands/engines.ts')).registerEngines,
-      },
-      {
-        name: 'completion',
-        summary: 'print a script for tab completion in your shell',
-        example: 'completion bash',
-        async load() {
-          const { registerCompletion } = await import('./commands/completion.ts');
-          return (program, host) => registerCompletion(program, host, addCommands);
-        },
-      },
-    ],
-  },
-];
+const ENTRIES: readonly Entry[] = Object.values(GROUPS).flat();
 
 /** Adds the command that the command line names. If it names none, adds a summary of each command for the main help. */
 async function addCommands(program: Command, host: Host): Promise<void> {
   const [first, second] = host.argv;
   const wanted = first === 'help' ? second : first;
-  const chosen = GROUPS.flatMap((group) => group.entries).find((entry) => entry.name === wanted);
+  const chosen = ENTRIES.find((entry) => entry.name === wanted);
   if (chosen !== undefined) return add(program, host, chosen);
   const colors = colorsFor(host.io.colors);
-  for (const { title, entries } of GROUPS) {
+  for (const [title, entries] of Object.entries(GROUPS)) {
     program.commandsGroup(title);
     for (const { name, summary, example } of entries)
       program.command(name).summary(`${summary}\n${colors.cyan(`$ ${lockstepCommand()} ${example}`)}`);
@@ -326,11 +292,11 @@ async function addCommands(program: Command, host: Host): Promise<void> {
 
 /** Adds all commands with all their options. */
 export async function addAllCommands(program: Command, host: Host): Promise<void> {
-  for (const { entries } of GROUPS) for (const entry of entries) await add(program, host, entry);
+  for (const entry of ENTRIES) await add(program, host, entry);
 }
 
 async function add(program: Command, host: Host, { name, summary, load }: Entry): Promise<void> {
-  (await load())(program, host);
+  (await load())(program, host, addCommands);
   const command = program.commands.find((added) => added.name() === name);
   if (command !== undefined) warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));
   command?.summary(summary).showHelpAfterError(`(${lockstepCommand()} ${name} --help lists its options)`);

@@ -12,10 +12,11 @@ import { liveLine, steadyLine, timeLeft } from '../print/progress.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';
 
-interface BackupFlags {
+interface Flags {
+  readonly overwrite?: boolean;
   readonly output?: string;
   readonly passwordFile?: string;
-  readonly json?: true;
+  readonly json?: boolean;
 }
 
 const PASSWORD_HELP = 'read the password from this file; put the user name in the URL, as in http://name@127.0.0.1:6480';
@@ -39,7 +40,7 @@ export function registerBackup(program: Command, host: Host): void {
     .option('--password-file <file>', PASSWORD_HELP)
     .addOption(jsonOption())
     .addHelpText('after', BACKUP_EXAMPLE)
-    .action(async (url: string, flags: BackupFlags) => host.exit(await backup(host, nodeAt(host.io.cwd, url, flags.passwordFile), flags)));
+    .action(async (url: string, flags: Flags) => host.exit(await backup(host, nodeAt(host.io.cwd, url, flags.passwordFile), flags)));
 }
 
 /** The current time in UTC for a file name, such as `20261221-170501`. */
@@ -47,7 +48,7 @@ function stamp(): string {
   return new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
 }
 
-export async function backup(host: Host, url: URL, flags: BackupFlags): Promise<number> {
+async function backup(host: Host, url: URL, flags: Flags): Promise<number> {
   const { io } = host;
   const { output = `lockstep-${stamp()}.ndjson.gz`, json = false } = flags;
   checkOutput(io.cwd, output);
@@ -76,12 +77,6 @@ async function* counting(source: AsyncIterable<Buffer>, size: { bytes: number })
   }
 }
 
-interface RestoreFlags {
-  readonly overwrite?: boolean;
-  readonly passwordFile?: string;
-  readonly json?: boolean;
-}
-
 const RESTORE_EXAMPLE = `
 Example:
   ${lockstepCommand()} restore monday.ndjson.gz http://127.0.0.1:6480
@@ -99,7 +94,7 @@ export function registerRestore(program: Command, host: Host): void {
     .option('--password-file <file>', PASSWORD_HELP)
     .addOption(jsonOption())
     .addHelpText('after', RESTORE_EXAMPLE)
-    .action(async (file: string, url: string, flags: RestoreFlags) =>
+    .action(async (file: string, url: string, flags: Flags) =>
       host.exit(await restore(host, file, nodeAt(host.io.cwd, url, flags.passwordFile), flags)),
     );
 }
@@ -122,7 +117,7 @@ async function check(io: Io, file: string): Promise<Head> {
   }
 }
 
-async function restore(host: Host, file: string, url: URL, { overwrite = false, json = false }: RestoreFlags): Promise<number> {
+async function restore(host: Host, file: string, url: URL, { overwrite = false, json = false }: Flags): Promise<number> {
   const { io } = host;
   const { keys } = await check(io, file);
   const line = keyLine(io, () => []);
@@ -153,15 +148,18 @@ async function restore(host: Host, file: string, url: URL, { overwrite = false, 
 
 /** A progress line that counts keys. @param more further parts of the line */
 function keyLine(io: Io, more: () => readonly string[]): { add(keys: number, total: number): void; seconds(): number; end(): void } {
-  const [seconds, left] = [stopwatch(), timeLeft()];
-  let [done, all] = [0, 0];
+  const seconds = stopwatch();
+  const left = timeLeft();
+  let done = 0;
+  let all = 0;
   const line = steadyLine(io, () =>
     all === 0
       ? 'waiting for the cluster'
       : [`${grouped(done)} of ${counted(all, 'key')}`, ...more(), ...left(done / all, seconds())].join(' · '),
   );
   const add = (keys: number, total: number): void => {
-    [done, all] = [done + keys, total];
+    done += keys;
+    all = total;
     line.update();
   };
   return { add, seconds, end: line.end };

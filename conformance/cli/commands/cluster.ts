@@ -7,18 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty, ReadStream } from 'node:tty';
 import { type Command, Option } from 'commander';
 import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
-import {
-  type Cluster,
-  type ClusterOptions,
-  type Folder,
-  isReady,
-  isServing,
-  look,
-  type Members,
-  type Nodes,
-  type Row,
-  startCluster,
-} from '../../clusters/index.ts';
+import { type Cluster, type ClusterOptions, isReady, isServing, look, type Row, startCluster } from '../../clusters/index.ts';
 import { colorsFor } from '../../runner/index-node.ts';
 import { alignColumns, counted, grouped } from '../../support/index.ts';
 import { nodeArgs } from '../../support/index-node.ts';
@@ -64,11 +53,7 @@ async function run(host: Host, flags: Flags): Promise<number> {
   const { io } = host;
   const cluster = await startCluster(io.cwd, flags, nodeArgs(new URL('../main.ts', import.meta.url)));
   const session = new Session(io, cluster, flags.json === true);
-  try {
-    return await session.run();
-  } finally {
-    await session.end();
-  }
+  return session.run().finally(() => session.end());
 }
 
 /** The interval between two polls of the nodes, in milliseconds. */
@@ -77,15 +62,13 @@ const POLL_MS = 500;
 const LOST = 'has lost what it knew';
 const CTRL_C = '\u0003';
 
-export class Session {
+class Session {
   private readonly io: Io;
-  private readonly nodes: Nodes;
-  private readonly members: Members;
-  private readonly folder: Folder;
+  private readonly cluster: Cluster;
   private readonly json: boolean;
   /** The number of lines that the last table took. */
   private height = 0;
-  private keys: Keys | undefined;
+  private keys: ReadStream | undefined;
   private rows: readonly Row[] = [];
   private isServing = false;
   private isLeaving = false;
@@ -93,8 +76,10 @@ export class Session {
   /** The pending command key (k, p, r or x), which waits for the number of a node. */
   private verb = '';
 
-  constructor(io: Io, { nodes, members, folder }: Cluster, json: boolean) {
-    [this.io, this.nodes, this.members, this.folder, this.json] = [io, nodes, members, folder, json];
+  constructor(io: Io, cluster: Cluster, json: boolean) {
+    this.io = io;
+    this.cluster = cluster;
+    this.json = json;
   }
 
   /** Watches the nodes until the user quits, or until all of them have failed to start. @returns the exit code */
@@ -102,13 +87,14 @@ export class Session {
     const { io } = this;
     io.lastWords({ stdout: '', stderr: 'the nodes were killed\n', exitCode: EXIT.internal, patience: 15_000 });
     if (io.live) this.keys = openKeys((key) => this.press(key));
-    const { protocol } = this.folder.shape;
-    io.err(`${counted(this.members.places.length, 'node')} with ${protocol}; data and messages of the nodes are in ${this.folder.path}\n`);
+    const { nodes, members, folder } = this.cluster;
+    const { protocol } = folder.shape;
+    io.err(`${counted(members.places.length, 'node')} with ${protocol}; data and messages of the nodes are in ${folder.path}\n`);
     for (;;) {
-      const rows = await look(this.members.places, (name) => this.nodes.life(name), this.rows, POLL_MS);
+      const rows = await look(members.places, (name) => nodes.life(name), this.rows, POLL_MS);
       this.show(rows);
       this.rows = rows;
-      this.members.settle(rows);
+      members.settle(rows);
       if (!this.isServing && isReady(rows)) this.serve();
       const end = performance.now() + POLL_MS;
       while (performance.now() < end) {
@@ -121,9 +107,9 @@ export class Session {
 
   /** Stops the nodes, and prints whether their data was kept. */
   async end(): Promise<void> {
-    this.keys?.close();
-    await this.nodes.stop();
-    const { path, isTemporary } = this.folder;
+    this.keys?.setRawMode(false).destroy();
+    await this.cluster.nodes.stop();
+    const { path, isTemporary } = this.cluster.folder;
     this.io.err(
       isTemporary ? `all nodes have stopped; ${path} was removed\n` : `all nodes have stopped; --data ${path} continues with their data\n`,
     );
@@ -142,7 +128,7 @@ export class Session {
   }
 
   private hints(): readonly string[] {
-    const [first] = this.members.places;
+    const [first] = this.cluster.members.places;
     const keys = this.keys === undefined ? 'Ctrl-C ends' : 'k1 kills n1, p1 pauses it, r1 restarts it, x1 replaces it; q quits';
     return [`redis-cli -p ${first?.resp}`, `${keys} ${this.verb}`.trimEnd()].flatMap((text) =>
       paragraph(text, this.io.columns - 1).split('\n'),
@@ -153,7 +139,7 @@ export class Session {
     this.isServing = true;
     // The messages go above the next table, which would otherwise erase them.
     if (this.io.live) this.redraw([]);
-    const { path, isTemporary, shape } = this.folder;
+    const { path, isTemporary, shape } = this.cluster.folder;
     const nodes = this.rows.map(({ name, resp, http, life }) => {
       const pid = life.is === 'running' ? life.pid : undefined;
       return { name, pid, respPort: resp, httpPort: http };
@@ -171,13 +157,13 @@ export class Session {
   }
 
   private press(key: string): void {
-    const place = this.members.places.find(({ name }) => name === `n${key}`);
+    const place = this.cluster.members.places.find(({ name }) => name === `n${key}`);
     if (key === CTRL_C || key === 'q') this.isLeaving = true;
     else if (place === undefined) this.verb = 'kprx'.includes(key) ? key : '';
     else {
-      if (this.verb === 'k') this.nodes.kill(place.name);
-      if (this.verb === 'p') this.nodes.pause(place.name);
-      if (this.verb === 'r') this.nodes.start(place.name);
+      if (this.verb === 'k') this.cluster.nodes.kill(place.name);
+      if (this.verb === 'p') this.cluster.nodes.pause(place.name);
+      if (this.verb === 'r') this.cluster.nodes.start(place.name);
       if (this.verb === 'x') void this.replace(place.name);
       this.verb = '';
     }
@@ -187,7 +173,7 @@ export class Session {
   private async replace(name: string): Promise<void> {
     if (this.isReplacing) return;
     this.isReplacing = true;
-    await this.members.replace(this.nodes, name, (other, since) =>
+    await this.cluster.members.replace(this.cluster.nodes, name, (other, since) =>
       this.rows.some((row) => row.name === other && isServing(row) && (row.said?.at ?? 0) > since),
     );
     this.isReplacing = false;
@@ -195,13 +181,13 @@ export class Session {
 
   /** Prints the error of each node, after all of them have failed to start. */
   private failed(): number {
-    for (const { name } of this.members.places) this.io.err(`${name}: ${this.lastWords(name)}\n`);
+    for (const { name } of this.cluster.members.places) this.io.err(`${name}: ${this.lastWords(name)}\n`);
     return EXIT.internal;
   }
 
   /** The error with which a node exited: the text after its last timestamped line (plain or JSON), or else the end of its log. */
   private lastWords(name: string): string {
-    const said = readFileSync(join(this.folder.path, `${name}.log`), 'utf8').trimEnd();
+    const said = readFileSync(join(this.cluster.folder.path, `${name}.log`), 'utf8').trimEnd();
     const lines = said.split('\n');
     const end = lines.slice(lines.findLastIndex((line) => /^(\{"time":")?\d{4}-\d\d-\d\dT/.test(line)) + 1).join('\n');
     return (end === '' ? said : end).slice(-1000);
@@ -274,10 +260,6 @@ function changes(before: readonly Row[], rows: readonly Row[]): readonly string[
   return lines;
 }
 
-interface Keys {
-  close(): void;
-}
-
 /** Whether this process is in the foreground. The system stops a background process that changes the terminal's settings. */
 function isInForeground(): boolean {
   // The program's name may contain anything, so the fields start after it: state, parent, group, session, terminal, foreground group.
@@ -295,7 +277,7 @@ function isInForeground(): boolean {
 }
 
 /** Reads keys from /dev/tty, because a worker thread has no stdin. Ctrl-C then arrives as an ordinary key. @returns undefined if there is no terminal */
-function openKeys(hear: (key: string) => void): Keys | undefined {
+function openKeys(hear: (key: string) => void): ReadStream | undefined {
   if (process.platform === 'win32') return undefined;
   try {
     if (!isInForeground()) return undefined;
@@ -308,12 +290,7 @@ function openKeys(hear: (key: string) => void): Keys | undefined {
       for (const key of text) hear(key);
     });
     stream.on('error', () => {});
-    return {
-      close: () => {
-        stream.setRawMode(false);
-        stream.destroy();
-      },
-    };
+    return stream;
   } catch {
     return undefined;
   }

@@ -84,14 +84,9 @@ async function codegen(host: Host, spec: string, flags: CodegenFlags): Promise<n
 
 /** Rejects the options of the other engine. @throws TlaError `usage` */
 function refuseOptions({ engine, config, live, maxStates, next, features }: CodegenFlags): void {
-  const options: readonly (readonly [option: string, given: boolean, engine: CodegenFlags['engine']])[] = [
-    ['--config', config !== undefined, 'embedded'],
-    ['--live', live === true, 'embedded'],
-    ['--max-states', maxStates !== undefined, 'embedded'],
-    ['--next', next !== undefined, 'apalache'],
-    ['--features', features !== undefined, 'apalache'],
-  ];
-  for (const [option, given, only] of options) if (given && engine !== only) throw usageError(`${option} needs --engine ${only}`);
+  const only = { embedded: { config, live, 'max-states': maxStates }, apalache: { next, features } };
+  const other = engine === 'embedded' ? 'apalache' : 'embedded';
+  for (const [name, value] of Object.entries(only[other])) if (value !== undefined) throw usageError(`--${name} needs --engine ${other}`);
 }
 
 async function typesOf(host: Host, spec: string, flags: CodegenFlags, command: string): Promise<string> {

@@ -4,7 +4,7 @@
  */
 import { Argument, Command, Option } from 'commander';
 import { folderOfProtocol } from '../../support/index-node.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import type { Host } from '../shared/host.ts';
 
 export function registerCompletion(program: Command, host: Host, define: Definitions): void {
   program
@@ -27,7 +27,6 @@ export function registerCompletion(program: Command, host: Host, define: Definit
     .action(async (shell: Shell, { line }: { readonly line?: string }) => {
       const lines = line === undefined ? [] : await candidates(host, define, line.split(BETWEEN));
       host.io.out(line === undefined ? SCRIPTS[shell] : lines.map((text) => `${text}\n`).join(''));
-      host.exit(EXIT.ok);
     });
 }
 

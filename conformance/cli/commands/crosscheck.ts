@@ -3,7 +3,7 @@
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/index.ts';
-import { type Colors, colorsFor, isUserProject } from '../../runner/index-node.ts';
+import { colorsFor, isUserProject } from '../../runner/index-node.ts';
 import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
 import { lockstepCommand, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
 import {
@@ -90,7 +90,7 @@ function engineNames(text: string): readonly EngineName[] {
   return ENGINE_NAMES.filter((name) => words.includes(name));
 }
 
-export async function run(host: Host, names: readonly string[], flags: CrosscheckFlags): Promise<number> {
+async function run(host: Host, names: readonly string[], flags: CrosscheckFlags): Promise<number> {
   const { io } = host;
   const seconds = stopwatch();
   if (names.length === 0 && isUserProject(io.cwd))
@@ -122,16 +122,16 @@ export async function run(host: Host, names: readonly string[], flags: Crosschec
   const text = (s: Summary): string => (flags.json === true ? `${JSON.stringify(crosscheckDocument(s))}\n` : crosscheckText(s, io.colors));
   const setLastWords = (): void => io.lastWords({ stdout: text(summary(soFar, 'incomplete')), stderr: '', exitCode: EXIT.incomplete });
   setLastWords();
-  let [head, rest] = ['', ''];
+  let head = '';
+  let rest = '';
   const line = statusLine(io, (left) => [head, ...left(partDone(subjects, soFar.length)), rest]);
   const reports = await crosscheck(subjects, engines, {
-    workers: flags.workers,
-    bound: flags.bound,
+    ...flags,
     graphs: flags.graphs === true,
-    ...(flags.timeLimit === undefined ? {} : { timeLimit: flags.timeLimit }),
     interrupted: () => io.interrupted(),
     onStart(subject, engine) {
-      [head, rest] = [`${soFar.length + 1} of ${subjects.length} · ${subject.name} · ${engine}`, ''];
+      head = `${soFar.length + 1} of ${subjects.length} · ${subject.name} · ${engine}`;
+      rest = '';
       line.show();
     },
     onProgress(p) {
@@ -176,15 +176,13 @@ function partDone(subjects: readonly Subject[], done: number): number {
   return sumOf(states.slice(0, done), Number) / sumOf(states, Number) || 0;
 }
 
-export interface Summary {
+interface Summary extends Pick<CrosscheckFlags, 'workers' | 'bound'> {
   readonly verdict: CrosscheckVerdict;
   readonly reports: readonly Report[];
   readonly engines: readonly Engine[];
   readonly absent: readonly Absent[];
   /** The number of selected models. */
   readonly planned: number;
-  readonly workers: number;
-  readonly bound: number;
   readonly seconds: number;
   readonly command: string;
   readonly repeat: (subject: Subject, engine: EngineName) => string;
@@ -245,16 +243,12 @@ function crosscheckText(summary: Summary, color: boolean): string {
   const head = ['model', 'result', ...names.flatMap((name) => [name, 'distinct', 'depth', 'time'])];
   const rows = reports.map((report) => [report.subject.name, report.verdict, ...names.flatMap((name) => cells(report.outcomes[name]))]);
   const [title = '', ...lines] = alignColumns([head, ...rows], (column) => column > 1 && (column - 2) % 4 > 0);
+  const paint = { agree: String, disagree: colors.red, incomplete: colors.yellow };
   return joinBlocks([
-    reports.length === 0 ? [] : [colors.bold(title), ...lines.map((line, i) => paint(reports[i], colors)(line))],
+    reports.length === 0 ? [] : [colors.bold(title), ...reports.map(({ verdict }, i) => paint[verdict](lines[i] ?? ''))],
     reports.flatMap((report) => remarks(report, summary)),
     [`Repeat: ${command}`, `${claim(summary)} (${duration(summary.seconds)})`],
   ]);
-}
-
-function paint(report: Report | undefined, colors: Colors): (text: string) => string {
-  if (report === undefined || report.verdict === 'agree') return (text) => text;
-  return report.verdict === 'disagree' ? colors.red : colors.yellow;
 }
 
 const FIELD_WORDS: Readonly<Record<Field, string>> = {
@@ -269,8 +263,7 @@ const FIELD_WORDS: Readonly<Record<Field, string>> = {
 
 /** The cells for one engine: verdict, distinct states, depth and time. */
 function cells(outcome: Outcome | undefined): readonly string[] {
-  if (outcome === undefined) return ['', '', '', ''];
-  if (outcome.kind !== 'answer') return [outcome.kind, '', '', ''];
+  if (outcome?.kind !== 'answer') return [outcome?.kind ?? '', '', '', ''];
   const { verdict, distinct, depth, bound, seconds } = outcome.answer;
   const number = (n: number | undefined): string => (n === undefined ? '' : grouped(n));
   // A bounded engine counts steps, not states.

@@ -21,8 +21,8 @@ import {
 import { colorsFor } from '../../runner/index-node.ts';
 import { bytes } from '../../support/index.ts';
 import { Interrupted, lockstepCommand, shellLine } from '../../support/index-node.ts';
-import { fitted } from '../print/layout.ts';
-import { CLEAR, EXIT, type Host } from '../shared/host.ts';
+import { liveLine } from '../print/progress.ts';
+import { EXIT, type Host } from '../shared/host.ts';
 import { type JsonFlag, jsonOption } from '../shared/options.ts';
 
 interface InstallFlags {
@@ -98,17 +98,15 @@ async function install(host: Host, tool: ToolName | 'all', { from, sha256, json 
 
 async function installOne({ io }: Host, name: ToolName, pinned: PinnedTool, from: string | undefined): Promise<Outcome> {
   const isUrl = from !== undefined && /^https?:\/\//i.test(from);
-  const clear = (): void => {
-    if (io.live) io.err(CLEAR);
-  };
+  const line = liveLine(io);
   try {
     const { path, done } = await installTool(name, isUrl ? { ...pinned, url: from } : pinned, enginesFolder(process.env), {
       ...(from === undefined || isUrl ? {} : { from: resolve(io.cwd, from) }),
       onProgress(received, total) {
-        if (io.live) io.err(`${CLEAR}${fitted(downloadText(pinned.title, received, total), io.columns)}`);
+        if (io.live) line.show(`${pinned.title}: ${bytes(received)}${total === undefined ? '' : ` of ${bytes(total)}`}`);
       },
       onNote(text) {
-        clear();
+        line.clear();
         io.err(`${text}\n`);
       },
       interrupted: () => io.interrupted(),
@@ -118,7 +116,7 @@ async function installOne({ io }: Host, name: ToolName, pinned: PinnedTool, from
     if (!(error instanceof InstallError)) throw error;
     return { name, version: pinned.version, done: 'refused', message: error.message };
   } finally {
-    clear();
+    line.clear();
   }
 }
 
@@ -175,9 +173,4 @@ function claim(findings: readonly Finding[]): string {
   const missing = titled('missing');
   const rest = missing === '' ? '' : ` Missing: ${missing}.`;
   return `${broken === '' ? `Works: ${titled('works')}.` : `Broken: ${broken}.`}${rest}`;
-}
-
-/** The progress of a download. */
-function downloadText(title: string, received: number, total: number | undefined): string {
-  return `${title}: ${bytes(received)}${total === undefined ? '' : ` of ${bytes(total)}`}`;
 }

@@ -150,7 +150,7 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
   }, at);
 }
 
-export async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {
+async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {
   const { io } = host;
   const { link, made: subject } = wantedBy(host, subjects, flags);
   // The command may contain a path of this machine, so a static site does not get it.

@@ -1,7 +1,9 @@
 /** `lockstep init` writes a small example project, or a skeleton for the user's own specification. */
+
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
+import { joinBlocks } from '../../support/index.ts';
 import {
   APPLICATION,
   EXAMPLES,
@@ -16,7 +18,7 @@ import {
   workflowFor,
   writeProject,
 } from '../../workflows/index.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import type { Host } from '../shared/host.ts';
 
 interface InitFlags {
   readonly example: Example;
@@ -65,50 +67,41 @@ export function registerInit(program: Command, host: Host): void {
       ]),
     )
     .addHelpText('after', ['', 'Examples:', ...examples].join('\n'))
-    .action(async (dir: string, flags: InitFlags) => host.exit(await init(host, dir, flags)));
+    .action(async (dir: string, flags: InitFlags) => host.io.out(await init(host, dir, flags)));
 }
 
-async function init({ io }: Host, dir: string, { example, from, live, raft, language, ci }: InitFlags): Promise<number> {
+/** Writes the files. @returns the text that lists them */
+async function init({ io }: Host, dir: string, { example, from, live, raft, language, ci }: InitFlags): Promise<string> {
   if (live === true && from === undefined) throw usageError('--live needs --from SPEC');
   const folder = resolve(io.cwd, dir);
   const shown = dir === '.' ? 'this folder' : dir;
   const enter = folder === io.cwd ? [] : [`cd ${/^[\w./-]+$/.test(dir) ? dir : JSON.stringify(dir)}`];
+  const write = ({ title, files, steps }: ReturnType<typeof libraryFor>, ...notes: readonly string[]): string => {
+    writeProject(folder, shown, files);
+    return written(title, files, notes, [...enter, ...steps]);
+  };
   if (ci === true) {
     const { root, title, files, notes, steps } = workflowFor(folder);
     writeProject(root, root, files);
-    io.out(written(title, files, notes, steps));
-    return EXIT.ok;
+    return written(title, files, notes, steps);
   }
-  if (raft === true) {
-    const { title, files, steps } = raftProject(language ?? 'typescript', folder);
-    writeProject(folder, shown, files);
-    io.out(written(title, files, ['README.md suggests a bug to try. The manual has the rest: docs/raft-kit.md'], [...enter, ...steps]));
-    return EXIT.ok;
-  }
+  if (raft === true)
+    return write(
+      raftProject(language ?? 'typescript', folder),
+      'README.md suggests a bug to try. The manual has the rest: docs/raft-kit.md',
+    );
   if (language === 'typescript') throw usageError('TypeScript needs no adapter library. Leave out --language, or add --raft');
-  if (language !== undefined) {
-    const { title, files, steps } = libraryFor(language, folder);
-    writeProject(folder, shown, files);
-    io.out(written(title, files, ['The manual has a complete example: docs/other-languages.md'], [...enter, ...steps]));
-    return EXIT.ok;
-  }
+  if (language !== undefined) return write(libraryFor(language, folder), 'The manual has a complete example: docs/other-languages.md');
   if (from === undefined) {
-    const files = filesOf(example, folder);
-    writeProject(folder, shown, files);
     const start = example === APPLICATION ? ['npm start a   # and b and c, each in its own terminal; then type: add milk'] : [];
-    io.out(written(EXAMPLES[example], files, [], [...enter, 'npm install', 'npm test', ...start]));
-    return EXIT.ok;
+    return write({ title: EXAMPLES[example], files: filesOf(example, folder), steps: ['npm install', 'npm test', ...start] });
   }
   const { title, files, kept, notes, install } = await projectFrom(io.cwd, from, folder, live);
-  writeProject(folder, shown, files);
   const left = kept.length === 0 ? [] : [`Left unchanged: ${kept.join(', ')}`];
-  io.out(written(title, files, [...left, ...notes], [...enter, install, 'npx vitest run   # fails, and names the code to write first']));
-  return EXIT.ok;
+  return write({ title, files, steps: [install, 'npx vitest run   # fails, and names the code to write first'] }, ...left, ...notes);
 }
 
 function written(title: string, files: readonly ProjectFile[], notes: readonly string[], steps: readonly string[]): string {
   const list = files.map(({ path }) => `  ${path}`).sort();
-  return [`Written: ${title}`, ...list, ...(notes.length === 0 ? [] : ['', ...notes]), '', 'Next:', ...steps.map((s) => `  ${s}`), ''].join(
-    '\n',
-  );
+  return joinBlocks([[`Written: ${title}`, ...list], notes, ['Next:', ...steps.map((step) => `  ${step}`)]]);
 }

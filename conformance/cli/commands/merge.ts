@@ -39,9 +39,9 @@ async function merge(host: Host, folder: string, flags: JsonFlag): Promise<numbe
   let exit: number = EXIT.ok;
   for (const shares of readShares(host.io.cwd, folder)) {
     const [{ argv }] = shares;
-    const teller = MERGERS[argv[0] ?? ''];
-    if (teller === undefined) throw usageError(`${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`);
-    const code = (await teller(argv))({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
+    const load = MERGERS[argv[0] ?? ''];
+    if (load === undefined) throw usageError(`${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`);
+    const code = (await load(argv))({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
     for (const input of new Set(shares.flatMap(({ seen }) => seen.unknown))) host.io.err(`Not compared between the shards: ${input}\n`);
     if (exit === EXIT.ok) exit = code;
   }

@@ -7,7 +7,7 @@ import { asRecord } from '../../../src/core/assert.ts';
 import { StoreError } from '../../../src/node/server/disk/identity.ts';
 import { OptionError } from '../../../src/node/server/options.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/store/start-node.ts';
-import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { lockstepCommand, readData, readDataFile, readText, withAbortSignal } from '../../support/index-node.ts';
@@ -15,36 +15,21 @@ import { EXIT, type Host } from '../shared/host.ts';
 import { naturalNumber, positiveInteger } from '../shared/options.ts';
 import { ServerFlags } from '../shared/server-flags.ts';
 
-interface Flags {
+/** The options that the command line names or gives differently. `users` is the name of a file there. */
+type Converted = 'self' | 'peers' | 'data' | 'isNew' | 'key' | 'password' | 'tls' | 'tuning';
+
+interface Flags extends Omit<NodeOptions, Converted> {
   readonly name?: string;
   readonly peers?: Readonly<Record<string, string>>;
   readonly data?: string;
-  readonly respPort: number;
-  readonly httpPort: number;
-  readonly host?: string;
-  readonly listen?: string;
-  readonly cluster?: string;
-  readonly protocol?: ProtocolName;
-  readonly members?: readonly string[];
-  readonly groups?: number;
-  readonly boundaries?: readonly string[];
-  readonly acceptQuorum?: number;
   readonly new?: boolean;
-  readonly bootstrap: boolean;
-  readonly recoverWithout?: readonly string[];
-  readonly syncFrom?: readonly string[];
   readonly keyFile?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly tlsCa?: string;
-  readonly users?: string;
   readonly passwordFile?: string;
-  readonly insecure?: boolean;
   readonly heartbeat?: number;
   readonly election?: number;
-  readonly leaseReads?: boolean;
-  readonly clockDrift?: number;
-  readonly trace?: string;
   readonly config?: string;
 }
 
@@ -197,7 +182,7 @@ async function run({ io }: Host, options: NodeOptions, signal: AbortSignal, v8: 
 }
 
 /** Converts a JSON value to the syntax of the command line. Lists and objects of strings are joined with commas. */
-function textOf(value: unknown): string | undefined {
+function argumentText(value: unknown): string | undefined {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
   if (Array.isArray(value)) return value.every((x) => typeof x === 'string') ? value.join(',') : undefined;
   if (typeof value !== 'object' || value === null) return undefined;
@@ -210,7 +195,7 @@ function parsedOption(option: Option, name: string, value: unknown): unknown {
     if (typeof value === 'boolean') return option.negate ? !value : value;
     throw usageError(`${name} is true or false, not ${JSON.stringify(value)}`);
   }
-  const text = textOf(value);
+  const text = argumentText(value);
   if (text === undefined) throw usageError(`${name} cannot be ${JSON.stringify(value)}`);
   if (option.argChoices !== undefined && !option.argChoices.includes(text))
     throw usageError(`${name} is one of ${option.argChoices.join(', ')}, not ${JSON.stringify(value)}`);

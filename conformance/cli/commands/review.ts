@@ -117,7 +117,9 @@ function wellFormed(_: string, value: unknown): unknown {
 function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
   const seconds = stopwatch();
   const announced = new Set<string>();
-  let [done, total, activity] = [0, 0, ''];
+  let done = 0;
+  let total = 0;
+  let activity = '';
   let slipModel: string | undefined;
   let line: SteadyLine | undefined;
   const text = (): string =>

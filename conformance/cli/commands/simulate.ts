@@ -29,6 +29,7 @@ import {
   verdictOf,
 } from '../../clusters/index.ts';
 import {
+  type Colors,
   colorsFor,
   type Finding,
   isUserProject,
@@ -47,15 +48,11 @@ import { reporterOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { beginShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 
-interface Flags {
+interface Flags extends Pick<RunOptions, 'steps' | 'nodes' | 'groups' | 'machine'> {
   readonly seeds?: number;
   readonly seed?: number;
-  readonly steps: number;
-  readonly nodes: number | 'mixed';
-  readonly machine?: string;
   readonly requireCoverage?: boolean;
   readonly requirePairs?: boolean;
-  readonly groups: number;
   readonly without: readonly FaultKind[];
   readonly validate: number;
   readonly trace?: string;
@@ -129,24 +126,20 @@ function kindList(text: string): readonly FaultKind[] {
 }
 
 /** The options for the first seed of each protocol. */
-function optionsOf(argument: string, { seed, steps, nodes, groups, without }: Flags, machine: string | undefined): readonly RunOptions[] {
+function optionsOf(
+  argument: string,
+  { seed = 1, steps, nodes, groups, without }: Flags,
+  machine: string | undefined,
+): readonly RunOptions[] {
   const named = protocolName(argument);
   if (named === undefined && argument !== 'all') throw usageError(`There is no protocol ${argument}; there are: ${PROTOCOLS.join(', ')}`);
   if (nodes !== 'mixed' && nodes > MAX_NODES) throw usageError(`--nodes can be ${MAX_NODES} at most`);
   if (groups > MAX_GROUPS) throw usageError(`--groups can be ${MAX_GROUPS} at most`);
   if (machine !== undefined && groups > 1) throw usageError('--machine needs --groups 1, because replicate has one group');
-  return (named === undefined ? PROTOCOLS : [named]).map((protocol) => ({
-    protocol,
-    seed: seed ?? 1,
-    steps,
-    nodes,
-    groups,
-    without,
-    machine,
-  }));
+  return (named === undefined ? PROTOCOLS : [named]).map((protocol) => ({ protocol, seed, steps, nodes, groups, without, machine }));
 }
 
-export async function run(host: Host, argument: string, flags: Flags): Promise<number> {
+async function run(host: Host, argument: string, flags: Flags): Promise<number> {
   const { io } = host;
   const machine = flags.machine === undefined ? undefined : resolve(io.cwd, flags.machine);
   const firsts = optionsOf(argument, flags, machine);
@@ -167,7 +160,7 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const tallies = new Map<string, Tally>(firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]));
   const resultOf = (complete: boolean, story?: Story): SimulationResult => {
     const all = [...tallies.values()];
-    const [requiresCoverage, requiresPairs] = [flags.requireCoverage === true, flags.requirePairs === true];
+    const { requireCoverage: requiresCoverage = false, requirePairs: requiresPairs = false } = flags;
     // Only the merged shards must cover every situation.
     const verdict = verdictOf(all, complete, requiresCoverage && flags.shard === undefined, requiresPairs && flags.shard === undefined);
     return { verdict, tallies: all, complete, requiresCoverage, requiresPairs, seconds: seconds(), command: shellLine(host.argv), story };
@@ -179,7 +172,7 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const onTally = (tally: Tally): void => {
     addTally(tallies, tally);
     line.show();
-    io.lastWords({ stdout: textOf(host, resultOf(false), flags), stderr: '', exitCode: EXIT.incomplete });
+    io.lastWords({ stdout: outputOf(host, resultOf(false), flags), stderr: '', exitCode: EXIT.incomplete });
   };
   const complete = await simulateAll(jobs, flags.workers ?? availableParallelism(), onTally, () => io.interrupted()).finally(line.end);
   const result = resultOf(complete, await storyOf(firsts, [...tallies.values()], flags.minimize === true));
@@ -187,12 +180,12 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   return flags.shard !== undefined && total === 0 ? reportEmptyShare(host, flags.shard) : printResult(host, result, flags);
 }
 
-function textOf({ io }: Host, result: SimulationResult, { json }: JsonFlag): string {
-  return json === true ? `${JSON.stringify(simulationDocument(result))}\n` : simulationText(result, io.colors);
+function outputOf({ io }: Host, result: SimulationResult, { json }: JsonFlag): string {
+  return json === true ? `${JSON.stringify(simulationDocument(result))}\n` : simulationText(result, colorsFor(io.colors));
 }
 
 function printResult(host: Host, result: SimulationResult, flags: JsonFlag & Pick<Flags, 'machine'>): number {
-  host.io.out(textOf(host, result, flags));
+  host.io.out(outputOf(host, result, flags));
   host.report(simulationReport(result, host.io.cwd, flags.machine));
   return CODES[result.verdict];
 }
@@ -208,20 +201,17 @@ function simulationDocument({ verdict, tallies, complete, seconds, command, stor
 }
 
 /** The text report: tables of the runs and their faults, the first failure, and the claim. */
-function simulationText(result: SimulationResult, withColors: boolean): string {
+function simulationText(result: SimulationResult, colors: Colors): string {
   const { tallies, story, command, seconds } = result;
-  const colors = colorsFor(withColors);
-  const head = ['', ...tallies.map((t) => t.protocol)];
-  const row = (name: string, value: (t: Tally) => number | string): readonly string[] => [
-    name,
-    ...tallies.map((t) => (typeof value(t) === 'number' ? grouped(Number(value(t))) : String(value(t)))),
-  ];
-  const table = (rows: readonly (readonly string[])[]): readonly string[] => alignColumns(rows, (column) => column > 0);
-  const runs = table([
-    head,
+  const row = (name: string, value: (t: Tally) => number, show = grouped): string[] => [name, ...tallies.map((t) => show(value(t)))];
+  const table = (title: string, rows: readonly (readonly string[])[]): readonly string[] => {
+    const [head = '', ...lines] = alignColumns([[title, ...tallies.map((t) => t.protocol)], ...rows], (column) => column > 0);
+    return [colors.bold(head), ...lines];
+  };
+  const runs = table('', [
     row('seeds', (t) => t.seeds),
     row('steps', (t) => t.steps),
-    row('simulated time', (t) => duration(t.time / 1000)),
+    row('simulated time', (t) => t.time / 1000, duration),
     row('elections', (t) => t.elections),
     row('committed entries', (t) => t.committed),
     row('operations answered', (t) => t.answered),
@@ -233,23 +223,20 @@ function simulationText(result: SimulationResult, withColors: boolean): string {
     row('failed seeds', (t) => t.failures.length),
   ]);
   const kinds = [...new Set(tallies.flatMap((t) => Object.keys(t.faults)))].sort();
-  const faults = table([['faults', ...tallies.map((t) => t.protocol)], ...kinds.map((kind) => row(kind, (t) => t.faults[kind] ?? 0))]);
-  const situations = table([['situations', ...head.slice(1)], ...SITUATIONS.map((name) => row(name, (t) => t.situations[name] ?? 0))]);
+  const faults = kinds.map((kind) => row(kind, (t) => t.faults[kind] ?? 0));
+  const situations = SITUATIONS.map((name) => row(name, (t) => t.situations[name] ?? 0));
   const pairs = requiredPairs().length;
-  const bold = ([first = '', ...others]: readonly string[]): readonly string[] => [colors.bold(first), ...others];
-  const failure = story === undefined ? [] : storyText(story, withColors);
   return joinBlocks([
-    bold(runs),
-    bold(faults),
-    bold(situations),
+    runs,
+    table('faults', faults),
+    table('situations', situations),
     [`${grouped(pairs - missingPairs(tallies).length)} of ${grouped(pairs)} pairs of features, operations and faults overlapped.`],
-    failure,
+    story === undefined ? [] : storyText(story, colors),
     [`Repeat: ${command}`, `${claim(result)} (${duration(seconds)})`],
   ]);
 }
 
-function storyText({ failure, command, explorer, account }: Story, withColors: boolean): readonly string[] {
-  const colors = colorsFor(withColors);
+function storyText({ failure, command, explorer, account }: Story, colors: Colors): readonly string[] {
   const { property, message, seed, steps } = failure;
   return [
     ...account,
@@ -259,7 +246,7 @@ function storyText({ failure, command, explorer, account }: Story, withColors: b
   ];
 }
 
-export function claim({ verdict, tallies, complete, requiresCoverage, requiresPairs }: SimulationResult): string {
+function claim({ verdict, tallies, complete, requiresCoverage, requiresPairs }: SimulationResult): string {
   const [steps, seeds] = [sumOf(tallies, (t) => t.steps), sumOf(tallies, (t) => t.seeds)];
   const [validated, failed] = [sumOf(tallies, (t) => t.validated), sumOf(tallies, (t) => t.failures.length)];
   const bounds = `${counted(steps, 'step')} of ${tallies.map((t) => t.protocol).join(', ')} over ${counted(seeds, 'seed')}`;

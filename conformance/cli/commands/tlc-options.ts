@@ -17,8 +17,8 @@ interface Answer {
 }
 
 interface TlcOption {
-  /** The number of arguments that the option takes. */
-  readonly takes?: number | ((next: readonly string[]) => number);
+  /** The number of arguments that the option takes, which may depend on the next one. */
+  readonly takes?: number | ((next: string) => number);
   answer(values: readonly string[], around: Around): Answer;
 }
 
@@ -35,6 +35,8 @@ const RUNS = '1000';
 
 const renamed = (word: string, takes: number = 0): TlcOption => ({ takes, answer: (values) => ({ words: [word, ...values] }) });
 const nothing = (why: string, takes: TlcOption['takes'] = 0): TlcOption => ({ takes, answer: () => ({ words: [], why }) });
+/** For an option whose value may be left out. */
+const optional = (pattern: RegExp) => (next: string) => (pattern.test(next) ? 1 : 0);
 
 const FINGERPRINTS = 'the table of states takes what it needs; --memory 4GB bounds it';
 const TRACE_SPEC = 'no specification is written of a trace; --trace-out trace.itf.json writes the trace itself';
@@ -53,7 +55,7 @@ const OPTIONS: ReadonlyMap<string, TlcOption> = new Map<string, TlcOption>([
   ['-debug', nothing('it has no counterpart')],
   [
     '-debugger',
-    nothing(`${lockstepCommand()} explore steps through a specification, in the browser`, (next) => (isDebugging(next) ? 1 : 0)),
+    nothing(`${lockstepCommand()} explore steps through a specification, in the browser`, optional(/^(nosuspend|nohalt|port=)/)),
   ],
   [
     '-depth',
@@ -70,7 +72,7 @@ const OPTIONS: ReadonlyMap<string, TlcOption> = new Map<string, TlcOption>([
   ['-fp', nothing('states have fingerprints of 64 bits, of one kind', 1)],
   ['-fpbits', nothing(FINGERPRINTS, 1)],
   ['-fpmem', nothing(FINGERPRINTS, 1)],
-  ['-generatespecte', nothing(TRACE_SPEC, ([next]) => (next === 'nomonolith' ? 1 : 0))],
+  ['-generatespecte', nothing(TRACE_SPEC, optional(/^nomonolith$/))],
   ['-gzip', nothing('nothing has to be compressed')],
   ['-help', renamed('--help')],
   [
@@ -93,7 +95,7 @@ const OPTIONS: ReadonlyMap<string, TlcOption> = new Map<string, TlcOption>([
   ['-postcondition', nothing('the configuration names it: POSTCONDITION Name', 1)],
   ['-recover', nothing("TLC's checkpoints cannot be read; --checkpoint DIR --resume goes on with a search that lockstep saved", 1)],
   ['-seed', renamed('--seed', 1)],
-  ['-simulate', { takes: (next) => (isSimulation(next) ? 1 : 0), answer: ([how = '']) => simulation(how) }],
+  ['-simulate', { takes: optional(/(num|file)=/), answer: ([how = '']) => simulation(how) }],
   ['-suppressmessages', nothing(MESSAGES, 1)],
   ['-terse', nothing('Print writes values in full')],
   ['-tespecoutdir', nothing(TRACE_SPEC, 1)],
@@ -103,22 +105,9 @@ const OPTIONS: ReadonlyMap<string, TlcOption> = new Map<string, TlcOption>([
   ['-workers', renamed('--workers', 1)],
 ]);
 
-/** Counts how many of the following arguments belong to an option. */
-function wordsAfter({ takes = 0 }: Pick<TlcOption, 'takes'>, next: readonly string[]): number {
-  return typeof takes === 'number' ? takes : takes(next);
-}
-
 /** `-dump` takes an optional format before its file name. */
-function dumpWords([first = '']: readonly string[]): number {
+function dumpWords(first: string): number {
   return first.startsWith('dot') ? 2 : 1;
-}
-
-function isDebugging([next = '']: readonly string[]): boolean {
-  return /^(nosuspend|nohalt|port=)/.test(next);
-}
-
-function isSimulation([next = '']: readonly string[]): boolean {
-  return /(num|file)=/.test(next);
 }
 
 /** Translates `num=X,file=Y`, which gives the number of behaviours and the prefix of their files. */
@@ -138,14 +127,8 @@ function configFrom(file: string, { cwd, spec }: Around): string {
   return !isThere(file) && isThere(beside) ? beside : file;
 }
 
-interface Translated {
-  /** TLC's options as they were typed, each with its translation. */
-  readonly found: readonly { readonly typed: string; readonly answer: Answer }[];
-  readonly command: readonly string[];
-}
-
-/** Translates all options that have one dash. @returns undefined if there are none */
-function translated(argv: readonly string[], own: readonly Option[], cwd: string): Translated | undefined {
+/** Rejects options with one dash, and suggests the corrected command. @throws TlaError `usage` */
+export function refuseTlcOptions({ argv, io: { cwd } }: Host, own: readonly Option[]): void {
   const spec = argv.slice(1).find((word) => !word.startsWith('-') && (word.endsWith('.tla') || isFile(cwd, `${word}.tla`)));
   const around: Around = { cwd, spec, simulates: argv.some((word) => word.toLowerCase() === '-simulate') };
   const found: { typed: string; answer: Answer }[] = [];
@@ -158,31 +141,26 @@ function translated(argv: readonly string[], own: readonly Option[], cwd: string
       continue;
     }
     const next = argv.slice(i + 1);
+    const { takes = 0 } = option;
     // If the user forgot a value, the specification must not be taken for it.
-    const values = next.slice(0, wordsAfter(option, next)).filter((value) => value !== spec);
+    const values = next.slice(0, typeof takes === 'number' ? takes : takes(next[0] ?? '')).filter((value) => value !== spec);
     const answer = option.answer(values, around);
     found.push({ typed: [word, ...values].join(' '), answer });
     command.push(...answer.words.filter((w) => w !== ''));
     i += values.length;
   }
-  return found.length === 0 ? undefined : { found, command };
+  if (found.length === 0) return;
+  const widest = Math.max(...found.map(({ typed }) => typed.length));
+  const lines = found.map(({ typed, answer: { words, why } }) => {
+    const here = words.length === 0 ? `is left out: ${why}` : `is ${words.join(' ')}${why === undefined ? '' : `: ${why}`}`;
+    return `  ${typed.padEnd(widest)}  ${here}`;
+  });
+  const head = 'Options have two dashes here, and some have other names than in TLC:';
+  throw usageError([head, ...lines, 'The full command:', `  ${shellLine(command)}`].join('\n'));
 }
 
 /** Recognises one of Lockstep's own options that was typed with a single dash. */
 function withOneDash(word: string, own: readonly Option[]): TlcOption | undefined {
   const option = own.find(({ long }) => long === `-${word}`);
   return option === undefined ? undefined : renamed(`-${word}`, option.required ? 1 : 0);
-}
-
-/** Rejects options with one dash, and suggests the corrected command. @throws TlaError `usage` */
-export function refuseTlcOptions({ argv, io: { cwd } }: Host, own: readonly Option[]): void {
-  const said = translated(argv, own, cwd);
-  if (said === undefined) return;
-  const widest = Math.max(...said.found.map(({ typed }) => typed.length));
-  const lines = said.found.map(({ typed, answer: { words, why } }) => {
-    const here = words.length === 0 ? `is left out: ${why}` : `is ${words.join(' ')}${why === undefined ? '' : `: ${why}`}`;
-    return `  ${typed.padEnd(widest)}  ${here}`;
-  });
-  const head = 'Options have two dashes here, and some have other names than in TLC:';
-  throw usageError([head, ...lines, 'The full command:', `  ${shellLine(said.command)}`].join('\n'));
 }

@@ -14,7 +14,7 @@ import {
   total,
   wordOf,
 } from '../../workflows/index.ts';
-import { type PageStyle, paragraph } from './layout.ts';
+import { filled, type PageStyle, paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
@@ -102,10 +102,6 @@ function coverageText({ coverage = [] }: ConformReport, colors: Colors, tables: 
   return [...missed.map((c) => protocolTable(c, colors)), lines].filter((part) => part !== '').join('\n\n');
 }
 
-function paint(verdict: ConformVerdict, colors: Colors): (text: string) => string {
-  return verdict === 'identical' ? colors.green : verdict === 'divergent' ? colors.red : colors.yellow;
-}
-
 function modelTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = models.map((model) => {
     const { name, result, walked } = model;
@@ -145,7 +141,8 @@ interface TableRow {
 
 function table(head: readonly string[], rows: readonly TableRow[], colors: Colors): string {
   const [title = '', ...lines] = alignColumns([head, ...rows.map((r) => r.cells)], (column) => column >= 2);
-  return [colors.bold(title), ...rows.map((r, i) => paint(r.verdict, colors)(lines[i] ?? '') + r.note)].join('\n');
+  const paint = { identical: colors.green, divergent: colors.red, incomplete: colors.yellow };
+  return [colors.bold(title), ...rows.map((r, i) => paint[r.verdict](lines[i] ?? '') + r.note)].join('\n');
 }
 
 /** A column of the table of actions: a model, or the models of one binding together. */
@@ -164,30 +161,12 @@ function columnsOf(models: readonly ModelReport[], left: number, most: number): 
   return [...groupBy(models, (m) => m.binding)].map(([title, own]) => ({ title, models: own }));
 }
 
-/** Splits the columns into tables that fit the terminal. */
-function splitColumns(columns: readonly Column[], room: number): readonly (readonly Column[])[] {
-  const tables: Column[][] = [];
-  let used = 0;
-  for (const column of columns) {
-    const width = 2 + widthOf(column);
-    const last = tables.at(-1);
-    if (last === undefined || used + width > room) {
-      tables.push([column]);
-      used = width;
-    } else {
-      last.push(column);
-      used += width;
-    }
-  }
-  return tables;
-}
-
 function widthOf(column: Column): number {
   return Math.max(column.title.length, 12);
 }
 
 /** How often the models of a column took an action. Undefined if they do not have the action. */
-export function taken({ models }: Column, name: string): number | undefined {
+function taken({ models }: Column, name: string): number | undefined {
   const counts = models.flatMap((m) => m.result.actions.get(name) ?? []);
   return counts.length === 0 ? undefined : sumOf(counts, (n) => n);
 }
@@ -200,7 +179,7 @@ function actionTable(report: ConformReport, most: number, colors: Colors): strin
   const names = [...new Set(models.flatMap((m) => [...m.result.actions.keys()]))];
   if (names.length === 0) return '';
   const left = Math.max('action'.length, ...names.map((n) => n.length));
-  const tables = splitColumns(columnsOf(models, left, most), most - left).map((columns) => {
+  const tables = filled(columnsOf(models, left, most), (column) => 2 + widthOf(column), most - left).map((columns) => {
     const own = names.filter((name) => columns.some((column) => taken(column, name) !== undefined));
     const lines = own.map((name) => {
       const cells = columns.map((column) => {
@@ -214,11 +193,8 @@ function actionTable(report: ConformReport, most: number, colors: Colors): strin
     const head = colors.bold(`${'action'.padEnd(left)}  ${columns.map((c) => c.title.padStart(widthOf(c))).join('  ')}`);
     return [head, ...lines].join('\n');
   });
-  const warning =
-    never.length === 0 || quiet
-      ? []
-      : ['', `${colors.yellow('Warning')} ${counted(never.length, 'action')} never taken: ${never.join(', ')}. They were not compared.`];
-  return [tables.join('\n\n'), ...warning].join('\n');
+  const warning = `${counted(never.length, 'action')} never taken: ${never.join(', ')}. They were not compared.`;
+  return [...tables, ...(never.length === 0 || quiet ? [] : [`${colors.yellow('Warning')} ${warning}`])].join('\n\n');
 }
 
 /** The maximum number of sequences in the table. */

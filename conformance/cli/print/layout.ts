@@ -16,19 +16,26 @@ export function pageStyle({ colors, columns, isRead }: Io): PageStyle {
   return { colors: colorsFor(colors), columns, reading: isRead === true ? columns : undefined };
 }
 
+/** Splits items into rows, each of which takes as many items as fit, and at least one. */
+export function filled<T>(items: readonly T[], widthOf: (item: T) => number, room: number): readonly (readonly T[])[] {
+  const rows: T[][] = [];
+  let used = 0;
+  for (const item of items) {
+    if (rows.length === 0 || used + widthOf(item) > room) {
+      rows.push([]);
+      used = 0;
+    }
+    rows.at(-1)?.push(item);
+    used += widthOf(item);
+  }
+  return rows;
+}
+
 /** Wraps a paragraph between words. @param columns undefined leaves it on one line */
 export function paragraph(text: string, columns: number | undefined): string {
   if (columns === undefined) return text;
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    const longer = line === '' ? word : `${line} ${word}`;
-    if (line !== '' && stripVTControlCharacters(longer).length > columns) {
-      lines.push(line);
-      line = word;
-    } else line = longer;
-  }
-  return [...lines, line].join('\n');
+  const rows = filled(text.split(' '), (word) => stripVTControlCharacters(word).length + 1, columns + 1);
+  return rows.map((words) => words.join(' ').replace(/^ +/, '')).join('\n');
 }
 
 /** Characters that take two columns: East Asian scripts and emoji. */

@@ -13,12 +13,6 @@ const UPDATE_SECONDS = 0.25;
 const FIRST_LINE_MS = 3000;
 const NEXT_LINE_MS = 4500;
 
-export interface ProgressLine {
-  update(p: Progress): void;
-  /** Erases the line, so that other text can follow. */
-  clear(): void;
-}
-
 interface LiveLine {
   show(text: string): void;
   /** Erases the line, so that other text can follow. */
@@ -46,13 +40,11 @@ export function liveLine(io: Io): LiveLine {
   };
 }
 
-export interface SteadyLine {
+export interface SteadyLine extends Pick<LiveLine, 'clear'> {
   /** Shows the text at once. */
   show(): void;
   /** Shows the text unless it was shown a moment ago. */
   update(): void;
-  /** Erases the line, so that other text can follow. */
-  clear(): void;
   end(): void;
 }
 
@@ -78,6 +70,8 @@ export function steadyLine(io: Io, text: () => string): SteadyLine {
     },
   };
 }
+
+export type ProgressLine = Pick<LiveLine, 'clear'> & { update(p: Progress): void };
 
 /** A line for the progress of a search. @param states the recorded number of states, if known */
 export function progressLine(io: Io, enabled: boolean, states?: number): ProgressLine {
@@ -125,14 +119,6 @@ function roughly(seconds: number): string {
   return minutes < 100 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
 }
 
-/** A running search. */
-interface Row {
-  readonly name: string;
-  readonly progress: LockstepProgress | undefined;
-  /** The recent number of states per second. */
-  readonly rate: number | undefined;
-}
-
 /** The recorded number of states of each model, by name. */
 export type Searches = ReadonlyMap<string, number | undefined>;
 
@@ -141,7 +127,8 @@ export class Board {
   readonly line: SteadyLine;
   private readonly io: Io;
   private readonly searches: Searches;
-  private readonly running: Map<string, Row> = new Map();
+  /** The latest progress of each search, with its recent number of states per second. */
+  private readonly running: Map<string, (LockstepProgress & { readonly rate: number | undefined }) | undefined> = new Map();
   private readonly ended: Set<string> = new Set();
   private readonly seconds: () => number = stopwatch();
   private readonly left: TimeLeft = timeLeft();
@@ -155,15 +142,15 @@ export class Board {
   }
 
   start(name: string): void {
-    this.running.set(name, { name, progress: undefined, rate: undefined });
+    this.running.set(name, undefined);
     this.line.show();
   }
 
   update(name: string, progress: LockstepProgress | undefined): void {
-    const before = this.running.get(name)?.progress;
+    const before = this.running.get(name);
     const since = (progress?.seconds ?? 0) - (before?.seconds ?? 0);
     const rate = progress === undefined || since <= 0 ? undefined : (progress.states - (before?.states ?? 0)) / since;
-    this.running.set(name, { name, progress, rate });
+    this.running.set(name, progress && { ...progress, rate });
     this.line.update();
   }
 
@@ -173,43 +160,30 @@ export class Board {
     this.line.show();
   }
 
+  /** For example, `1 of 3 models done · about 20 s left · paxos/default 12,345 states, 9,000/s · raft/default starts · 4.20 s`. */
   private text(): string {
+    const { ended, searches, isShort, io } = this;
     const seconds = this.seconds();
-    const rows = [...this.running.values()];
-    const left = this.left(this.done(), seconds);
-    const text = (): string => boardText(rows, this.ended.size, this.searches.size, seconds, left, this.isShort);
-    this.isShort ||= this.io.live && !fits(text(), this.io.columns);
-    return text();
+    const parts = [...this.running].map(([name, progress]) => {
+      if (progress === undefined) return `${name} starts`;
+      return `${name} ${counted(progress.states, 'state')}${progress.rate === undefined || isShort ? '' : `, ${grouped(progress.rate)}/s`}`;
+    });
+    const total = isShort ? `/${grouped(searches.size)}` : ` of ${counted(searches.size, 'model')}`;
+    const text = [`${grouped(ended.size)}${total} done`, ...this.left(this.done(), seconds), ...parts, duration(seconds)].join(' · ');
+    if (isShort || !io.live || fits(text, io.columns)) return text;
+    this.isShort = true;
+    return this.text();
   }
 
   /** The fraction of the recorded states that is explored, or 0 unless most models have a record. */
   private done(): number {
-    let [all, seen, known] = [0, 0, 0];
-    for (const [name, states] of this.searches) {
-      if (states === undefined) continue;
-      known += 1;
-      all += states;
-      seen += this.ended.has(name) ? states : Math.min(states, this.running.get(name)?.progress?.states ?? 0);
-    }
-    return known * 2 <= this.searches.size ? 0 : seen / Math.max(all, 1);
+    const known = [...this.searches].flatMap(([name, states]) => (states === undefined ? [] : [{ name, states }]));
+    const all = sumOf(known, ({ states }) => states);
+    const seen = sumOf(known, ({ name, states }) =>
+      this.ended.has(name) ? states : Math.min(states, this.running.get(name)?.states ?? 0),
+    );
+    return known.length * 2 <= this.searches.size ? 0 : seen / Math.max(all, 1);
   }
-}
-
-/** For example, `1 of 3 models done · about 20 s left · paxos/default 12,345 states, 9,000/s · raft/default starts · 4.20 s`. */
-export function boardText(
-  rows: readonly Row[],
-  done: number,
-  total: number,
-  seconds: number,
-  left: readonly string[] = [],
-  isShort = false,
-): string {
-  const parts = rows.map(({ name, progress, rate }) => {
-    if (progress === undefined) return `${name} starts`;
-    return `${name} ${counted(progress.states, 'state')}${rate === undefined || isShort ? '' : `, ${grouped(rate)}/s`}`;
-  });
-  const count = isShort ? `${grouped(done)}/${grouped(total)}` : `${grouped(done)} of ${counted(total, 'model')}`;
-  return [`${count} done`, ...left, ...parts, duration(seconds)].join(' · ');
 }
 
 /**

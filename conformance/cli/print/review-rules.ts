@@ -54,8 +54,11 @@ function titleOf(one: Counterpart, group: readonly Counterpart[]): string {
   return `${name}${users === '' ? '' : `, used by ${users}`}${isAlone ? ': only one side changed' : ''}`;
 }
 
-/** The limits of an excerpt, and the number of lines around a change in a longer definition. */
-const [HEIGHT, WIDTH, CONTEXT] = [40, 200, 3];
+/** The limits of an excerpt. */
+const HEIGHT = 40;
+const WIDTH = 200;
+/** The number of lines around a change in a longer definition. */
+const CONTEXT = 3;
 
 function abridged(lines: readonly string[]): readonly string[] {
   const isEdit = (line: string): boolean => !line.startsWith(' ');

@@ -123,14 +123,11 @@ interface Failure extends Pick<ActionChange, 'link'> {
 
 /** The violated properties, each with its shortest path among all models. */
 function violations({ models }: Review): readonly Failure[] {
-  const found = new Map<string, Failure>();
-  for (const { name, violated } of models) {
-    if (violated === undefined) continue;
-    const { property, path, link } = violated;
-    if (path.length < (found.get(property)?.path.length ?? Number.POSITIVE_INFINITY))
-      found.set(property, { title: `The specification violates ${property}`, subject: property, model: name, path, link });
-  }
-  return [...found.values()];
+  const all = models.flatMap(({ name, violated }) => (violated === undefined ? [] : [{ ...violated, model: name }]));
+  return [...groupBy(all, ({ property }) => property)].map(([subject, same]) => {
+    const shortest = same.reduce((best, one) => (one.path.length < best.path.length ? one : best));
+    return { ...shortest, title: `The specification violates ${subject}`, subject };
+  });
 }
 
 /** A difference between code and specification that no change of the code explains. */
@@ -209,10 +206,9 @@ function besidesText({ besides }: Review): string {
 
 function unread({ models }: Review): readonly string[] {
   const lines = (title: string, field: 'unread' | 'leftOut' | 'unproved'): readonly string[] =>
-    [...new Set(models.flatMap((model) => model[field] ?? []))].map((why) => {
-      const names = models.filter((model) => model[field] === why).map(({ name }) => name);
-      return `${title}: ${names.join(', ')}: ${why}`;
-    });
+    [...groupBy(models, (model) => model[field])].flatMap(([why, same]) =>
+      why === undefined ? [] : `${title}: ${same.map(({ name }) => name).join(', ')}: ${why}`,
+    );
   const partial = models
     .filter((model) => model.unread === undefined && model.leftOut === undefined && !model.complete)
     .map(({ name, states }) => `${name} (${states.toLocaleString('en-US')} states)`);
@@ -226,7 +222,7 @@ function unread({ models }: Review): readonly string[] {
 }
 
 /** The last line, which states the result and its bounds. */
-export function claim(review: Review, colors: Colors = colorsFor(false)): string {
+function claim(review: Review, colors: Colors = colorsFor(false)): string {
   const { checks, models, notRun } = review;
   const notChecked = [...new Set(models.flatMap((model) => model.notChecked ?? []))];
   const edited = checks.filter(({ mayWeaken }) => mayWeaken).flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
@@ -436,20 +432,9 @@ function exhibitsOf(review: Review): Exhibits {
     ...NO_EXHIBITS,
     rules: [...ofChanges.flat(), ...ofDifference, ...others].filter(({ sides }) => sides.length > 0),
     models: review.models.map((model) => {
-      const { name, binding, states, transitions, depth, seconds } = model;
+      const { name, binding: of, states, transitions: steps, depth, seconds } = model;
       const verdict = verdictOf(only(review, model));
-      return {
-        name,
-        of: binding,
-        verdict,
-        good: verdict === 'unchanged',
-        states,
-        steps: transitions,
-        depth,
-        seconds,
-        bounds: '',
-        levels: [],
-      };
+      return { name, of, verdict, good: verdict === 'unchanged', states, steps, depth, seconds, bounds: '', levels: [] };
     }),
     ways: changesOf(review).map(({ action, kind, model, example }) => ({ title: `${action} ${KINDS[kind]} (${model})`, way: example.way })),
   };

@@ -3,7 +3,8 @@
 import { type Heap, K_FN, K_REC, K_SEQ, K_SET, type Trace } from '../../checker/index.ts';
 import { actionText, type Difference, differences, elementsOf, messageText } from '../../runner/index.ts';
 import type { Colors } from '../../runner/index-node.ts';
-import { oneLine, sumOf } from '../../support/index.ts';
+import { oneLine } from '../../support/index.ts';
+import { filled } from './layout.ts';
 
 interface TraceStyle {
   readonly colors: Colors;
@@ -12,20 +13,12 @@ interface TraceStyle {
   readonly whole?: boolean | undefined;
 }
 
-interface StepStyle extends TraceStyle {
-  /** The process that took the step, which is the action's first parameter. */
-  readonly actor: number | undefined;
-}
-
 /** Prints the first state in full, and the changes for the other states. */
 export function traceText(heap: Heap, trace: Trace, style: TraceStyle): string {
   const { colors } = style;
   const blocks = trace.states.map((state, i) => {
-    const before = trace.states[i - 1];
     const heading = `${colors.bold(`State ${i + 1}`)}  ${colors.cyan(actionText(heap, state.action))}`;
-    const actor = state.action?.parameters[0]?.value;
-    const lines = variableLines(heap, trace, state.values, before?.values, { ...style, actor });
-    return [heading, ...lines].join('\n');
+    return [heading, ...variableLines(heap, trace, i, style)].join('\n');
   });
   return `${[...blocks, ...endText(heap, trace, colors)].join('\n\n')}\n`;
 }
@@ -37,14 +30,10 @@ function endText(heap: Heap, { loop, back, states }: Trace, colors: Colors): rea
   return [`${colors.bold(`Back to state ${loop + 1}`)}  ${colors.cyan(actionText(heap, back))}`];
 }
 
-/** The lines of one state. Without `before`, nothing is marked as changed. */
-function variableLines(
-  heap: Heap,
-  trace: Trace,
-  values: readonly number[],
-  before: readonly number[] | undefined,
-  style: StepStyle,
-): string[] {
+/** The lines of the state at an index. In the first state, nothing is marked as changed. */
+function variableLines(heap: Heap, trace: Trace, index: number, style: TraceStyle): string[] {
+  const { values = [], action } = trace.states[index] ?? {};
+  const before = trace.states[index - 1]?.values;
   const { colors, whole = false } = style;
   // An ALIAS may give a variable any name.
   const variables = trace.variables.map(oneLine);
@@ -59,7 +48,7 @@ function variableLines(
     const name = `${changed ? '*' : ' '} ${variable.padEnd(longest)} = `;
     // Leave room for a separator or a bracket after the last value of a line.
     const width = Math.max(style.columns - 3, name.length + 20);
-    const parts = changed && !whole ? changedParts(heap, variable, old, value, { width, actor: style.actor }) : undefined;
+    const parts = changed && !whole ? changedParts(heap, variable, old, value, { width, actor: action?.parameters[0]?.value }) : undefined;
     if (parts !== undefined) return void lines.push(...parts.map((part) => colors.yellow(`* ${part}`)));
     const text = valueLines(heap, value, changed ? old : undefined, name.length, { width, mark: (t) => colors.bold(colors.yellow(t)) });
     if (changed) lines.push(`${colors.yellow(name)}${text}`);
@@ -72,6 +61,7 @@ function variableLines(
 
 interface PartStyle {
   readonly width: number;
+  /** The process that took the step, which is the action's first parameter. */
   readonly actor: number | undefined;
 }
 
@@ -109,19 +99,18 @@ function broken(text: string, indent: number, width: number): string {
   return [...lines, rest].join('\n');
 }
 
-/** A value as a tree for layout. `changed` marks the parts that differ from the previous state. */
-type Doc =
-  | { readonly k: 'leaf'; readonly text: string; readonly changed: boolean }
-  | {
-      readonly k: 'group';
-      readonly open: string;
-      readonly close: string;
-      readonly separator: string;
-      readonly items: readonly { readonly key: string; readonly doc: Doc }[];
-      readonly changed: boolean;
-      /** The length if printed on one line. */
-      readonly width: number;
-    };
+/** A value as a tree for layout. */
+interface Doc {
+  /** The value on one line. */
+  readonly text: string;
+  /** Whether it differs from the previous state as a whole. */
+  readonly changed: boolean;
+  readonly group?: { readonly open: string; readonly close: string; readonly separator: string; readonly items: readonly Item[] };
+}
+
+interface Item extends Doc {
+  readonly key: string;
+}
 
 interface ValueStyle {
   /** The maximum length of a line. */
@@ -135,101 +124,48 @@ function valueLines(heap: Heap, id: number, before: number | undefined, column: 
   return render(docOf(heap, id, before ?? id), column, style, false);
 }
 
+/** Marks the new and the changed elements, or the whole value if the previous one has another kind or domain. */
 function docOf(heap: Heap, id: number, before: number): Doc {
-  switch (heap.kind(id)) {
-    case K_SET:
-      return setDoc(heap, id, before);
-    case K_SEQ:
-      return sequenceDoc(heap, id, before);
-    case K_FN:
-    case K_REC:
-      return functionDoc(heap, id, before);
-    default:
-      return { k: 'leaf', text: heap.toText(id), changed: id !== before };
+  const kind = heap.kind(id);
+  const isFunction = kind === K_FN || kind === K_REC;
+  if (!isFunction && kind !== K_SET && kind !== K_SEQ) return { text: heap.toText(id), changed: id !== before };
+  const changed = heap.kind(before) !== kind || (isFunction && heap.domain(before) !== heap.domain(id));
+  const old = changed ? id : before;
+  const item = (key: string, x: number, was: number | undefined): Item =>
+    was === undefined ? { key, text: heap.toText(x), changed: true } : { key, ...docOf(heap, x, was) };
+  const group = (open: string, close: string, separator: string, items: readonly Item[]): Doc => {
+    const inner = items.map(({ key, text }) => key + text).join(`${separator} `);
+    return { text: `${open}${inner}${close}`, changed, group: { open, close, separator, items } };
+  };
+  if (kind === K_SET) {
+    const elements = elementsOf(heap, id).map((x) => item('', x, changed || heap.has(old, x) ? x : undefined));
+    return group('{', '}', ',', elements);
   }
-}
-
-type Item = Extract<Doc, { k: 'group' }>['items'][number];
-
-function group(open: string, close: string, separator: string, items: readonly Item[], changed: boolean): Doc {
-  const inner = sumOf(items, (item) => item.key.length + widthOf(item.doc));
-  const between = Math.max(0, items.length - 1) * (separator.length + 1);
-  return { k: 'group', open, close, separator, items, changed, width: open.length + inner + between + close.length };
-}
-
-function widthOf(doc: Doc): number {
-  return doc.k === 'leaf' ? doc.text.length : doc.width;
-}
-
-/** Marks the new elements, or the whole set if the previous value was not a set. */
-function setDoc(heap: Heap, id: number, before: number): Doc {
-  const comparable = heap.kind(before) === K_SET;
-  const items = elementsOf(heap, id).map((x): Item => {
-    const fresh = comparable && !heap.has(before, x);
-    return { key: '', doc: fresh ? { k: 'leaf', text: heap.toText(x), changed: true } : docOf(heap, x, x) };
-  });
-  return group('{', '}', ',', items, !comparable);
-}
-
-function sequenceDoc(heap: Heap, id: number, before: number): Doc {
-  const comparable = heap.kind(before) === K_SEQ;
-  const known = comparable ? heap.len(before) : 0;
-  const items = Array.from({ length: heap.len(id) }, (_, i): Item => {
-    const x = heap.fnValue(id, i);
-    if (comparable && i >= known) return { key: '', doc: { k: 'leaf', text: heap.toText(x), changed: true } };
-    return { key: '', doc: docOf(heap, x, comparable ? heap.fnValue(before, i) : x) };
-  });
-  return group('<<', '>>', ',', items, !comparable);
-}
-
-/** A function or record. It is compared key by key if the previous value has the same domain. */
-function functionDoc(heap: Heap, id: number, before: number): Doc {
-  const comparable = heap.kind(before) === heap.kind(id) && heap.domain(before) === heap.domain(id);
-  const flat = heap.toText(id);
-  const record = flat.startsWith('[');
-  const keys = heap.shapeFields(heap.domain(id));
-  const items = keys.map((key, i): Item => {
-    const value = heap.fnValue(id, i);
-    const label = record ? `${heap.strVal(key)} |-> ` : `${heap.toText(key)} :> `;
-    return { key: label, doc: docOf(heap, value, comparable ? heap.fnValue(before, i) : value) };
-  });
-  return record ? group('[', ']', ',', items, !comparable) : group('(', ')', ' @@', items, !comparable);
-}
-
-function flatText(doc: Doc): string {
-  if (doc.k === 'leaf') return doc.text;
-  return `${doc.open}${doc.items.map((item) => item.key + flatText(item.doc)).join(`${doc.separator} `)}${doc.close}`;
+  if (kind === K_SEQ) {
+    const element = (_: unknown, i: number): Item => item('', heap.fnValue(id, i), i < heap.len(old) ? heap.fnValue(old, i) : undefined);
+    return group('<<', '>>', ',', Array.from({ length: heap.len(id) }, element));
+  }
+  const isRecord = heap.toText(id).startsWith('[');
+  const label = (key: number): string => (isRecord ? `${heap.strVal(key)} |-> ` : `${heap.toText(key)} :> `);
+  const items = heap.shapeFields(heap.domain(id)).map((key, i) => item(label(key), heap.fnValue(id, i), heap.fnValue(old, i)));
+  return isRecord ? group('[', ']', ',', items) : group('(', ')', ' @@', items);
 }
 
 /** @param whole whether an enclosing group is marked, which marks every leaf in it */
 function render(doc: Doc, column: number, style: ValueStyle, whole: boolean): string {
   const marked = whole || doc.changed;
-  if (doc.k === 'leaf') return marked ? style.mark(doc.text) : doc.text;
-  const { open, close, separator, items } = doc;
-  const fits = column + doc.width <= style.width || items.length === 0;
-  if (fits && marked) return style.mark(flatText(doc));
+  if (doc.group === undefined) return marked ? style.mark(doc.text) : doc.text;
+  const { open, close, separator, items } = doc.group;
+  const fits = column + doc.text.length <= style.width || items.length === 0;
+  if (fits && marked) return style.mark(doc.text);
   const start = column + open.length;
-  if (fits) return `${open}${items.map((item) => item.key + render(item.doc, 0, style, false)).join(`${separator} `)}${close}`;
+  if (fits) return `${open}${items.map((item) => item.key + render(item, 0, style, false)).join(`${separator} `)}${close}`;
   // Broken lists get a space after the bracket, so that the elements line up.
-  const parts = items.map((item) => item.key + render(item.doc, start + 1 + item.key.length, style, marked));
-  const widths = items.map((item) => item.key.length + widthOf(item.doc) + separator.length + 1);
+  const part = (item: Item): string => item.key + render(item, start + 1 + item.key.length, style, marked);
+  const widthOf = ({ key, text }: Item): number => key.length + text.length + separator.length + 1;
   const room = style.width - start - 2;
   // Large elements get a line each, which makes them easy to compare. Record fields and short elements fill the lines instead.
-  const breaks = breaksOf(widths, open === '[' || Math.max(...widths) * 3 <= room ? room : 0);
-  const text = parts.map((part, i) => (i === 0 ? part : `${separator}${breaks.has(i) ? `\n${' '.repeat(start + 1)}` : ' '}${part}`));
-  return `${open} ${text.join('')} ${close}`;
-}
-
-/** The indexes of the items that begin a new line, if each line takes as many items as fit. */
-function breaksOf(widths: readonly number[], room: number): ReadonlySet<number> {
-  const breaks = new Set<number>();
-  let used = 0;
-  widths.forEach((width, i) => {
-    if (i > 0 && used + width > room) {
-      breaks.add(i);
-      used = 0;
-    }
-    used += width;
-  });
-  return breaks;
+  const rows = filled(items, widthOf, open === '[' || items.every((item) => widthOf(item) * 3 <= room) ? room : 0);
+  const lines = rows.map((row) => row.map(part).join(`${separator} `));
+  return `${open} ${lines.join(`${separator}\n${' '.repeat(start + 1)}`)} ${close}`;
 }

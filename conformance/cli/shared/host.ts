@@ -37,26 +37,14 @@ export const CLEAR = '\r\u001b[2K';
 /** The message for a thread that ran out of memory. */
 export const MORE_MEMORY = 'out of memory; a larger heap: NODE_OPTIONS=--max-old-space-size=<MB>\n';
 
-/** An error as all JSON documents print it. */
-export interface ErrorDocument {
-  readonly class: string;
-  readonly message: string;
-  /** The unsupported construct, for the class `unsupported`. */
-  readonly feature?: string;
-  readonly file?: string;
-  readonly line?: number;
-  readonly col?: number;
-  /** Further errors that were found in the same pass. */
-  readonly others?: readonly ErrorDocument[];
-}
-
-export function errorDocument(error: TlaError): ErrorDocument {
+/** An error as all JSON documents print it. `others` are the further errors that were found in the same pass. */
+export function errorDocument(error: TlaError): object {
   const { errorClass, message, feature, loc } = error;
   const others = allOf(error).filter((one) => one !== error);
   return {
     class: errorClass,
     message,
-    ...(feature === undefined ? {} : { feature }),
+    feature,
     ...(loc === undefined ? {} : { file: loc.source.path, line: loc.line, col: loc.col }),
     ...(others.length === 0 ? {} : { others: others.map(errorDocument) }),
   };

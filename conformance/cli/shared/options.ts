@@ -6,20 +6,19 @@ import { usageError } from '../../checker/index.ts';
 
 /** Parses a comma-separated list of operators (such as `Safe` or `V!Safe`) or of features (such as `no-rows`). */
 export function nameList(option: string, kind: 'operators' | 'features' = 'operators'): (text: string) => readonly string[] {
-  const name = kind === 'operators' ? /^\w+(!\w+)*$/ : /^\w[\w-]*$/;
+  const list = kind === 'operators' ? /^\w+([!,]\w+)*$/ : /^\w[\w-]*(,\w[\w-]*)*$/;
+  return (text) => matching(list, `${option} needs names of ${kind}, separated by commas`)(text).split(',');
+}
+
+function matching(pattern: RegExp, need: string): (text: string) => string {
   return (text) => {
-    const names = text.split(',');
-    if (!names.every((n) => name.test(n)))
-      throw usageError(`${option} needs names of ${kind}, separated by commas, not ${JSON.stringify(text)}`);
-    return names;
+    if (!pattern.test(text)) throw usageError(`${need}, not ${JSON.stringify(text)}`);
+    return text;
   };
 }
 
 export function operatorName(option: string): (text: string) => string {
-  return (text) => {
-    if (!/^\w+(!\w+)*$/.test(text)) throw usageError(`${option} needs the name of an operator, not ${JSON.stringify(text)}`);
-    return text;
-  };
+  return matching(/^\w+(!\w+)*$/, `${option} needs the name of an operator`);
 }
 
 /** Parses a number of threads. `auto` means one per processor. */
@@ -28,10 +27,7 @@ export function threadCount(option: string): (text: string) => number {
 }
 
 export function hostName(option: string): (text: string) => string {
-  return (text) => {
-    if (!/^\w[\w.-]*$/.test(text)) throw usageError(`${option} needs a host name or an IPv4 address, not ${JSON.stringify(text)}`);
-    return text;
-  };
+  return matching(/^\w[\w.-]*$/, `${option} needs a host name or an IPv4 address`);
 }
 
 export function portNumber(option: string): (text: string) => number {

@@ -40,6 +40,8 @@ export class Reporting {
   private readonly version: string;
   private readonly actions: Actions;
   private readonly wanted: readonly Wanted[];
+  /** The first document without a file. */
+  private readonly printed: Wanted | undefined;
   private found: Report | undefined;
   private begun = false;
 
@@ -49,11 +51,12 @@ export class Reporting {
     this.version = version;
     this.actions = actions;
     this.wanted = wantedBy(argv);
+    this.printed = this.wanted.find((w) => w.file === undefined);
   }
 
   /** Whether a reporter prints to stdout, in place of the usual text. */
   get ownsStdout(): boolean {
-    return this.begun && this.wanted.some((w) => w.file === undefined);
+    return this.begun && this.printed !== undefined;
   }
 
   /**
@@ -75,9 +78,9 @@ export class Reporting {
     if (this.ownsStdout) this.io.lastWords({ stdout, stderr: 'incomplete: interrupted\n', exitCode, unended: stdout });
     for (const { reporter, file } of this.wanted) {
       if (file === undefined) continue;
-      if (Object.hasOwn(REPORT, reporter)) makeFolder(this.io.cwd, dirname(file));
+      if (REPORT_FILES.some((name) => name === reporter)) makeFolder(this.io.cwd, dirname(file));
       checkOutput(this.io.cwd, file);
-      writeWhole(this.io.cwd, file, render(reporter, this.unended()));
+      writeWhole(this.io.cwd, file, RENDER[reporter](this.unended()));
     }
   }
 
@@ -87,8 +90,8 @@ export class Reporting {
 
   /** If a reporter uses stdout, this puts its document there and moves the command's last words to stderr. */
   lastWords(words: LastWords): LastWords {
-    const stdout = this.wanted.filter((w) => w.file === undefined).map((w) => render(w.reporter, this.unended()))[0];
-    if (!this.begun || stdout === undefined) return words;
+    if (!this.begun || this.printed === undefined) return words;
+    const stdout = RENDER[this.printed.reporter](this.unended());
     return { ...words, stdout, stderr: `${words.stdout}${words.stderr}`, unended: stdout };
   }
 
@@ -106,7 +109,7 @@ export class Reporting {
   fail(failure: Failure, exitCode: number): void {
     const run = this.failed(failure, exitCode);
     // The failure may be a conflict over stdout, so at most one document is printed, and none with --json.
-    const printed = this.argv.includes('--json') ? undefined : this.wanted.find((w) => w.file === undefined);
+    const printed = this.argv.includes('--json') ? undefined : this.printed;
     const writes = this.wanted.filter((w) => w.file !== undefined || w === printed).map((w) => () => this.write(w, run));
     for (const write of [...writes, () => this.summarize(run)]) {
       try {
@@ -137,8 +140,8 @@ export class Reporting {
   }
 
   private write({ reporter, file }: Wanted, run: Run): void {
-    if (file === undefined) this.io.out(render(reporter, run));
-    else writeWhole(this.io.cwd, file, render(reporter, run));
+    if (file === undefined) this.io.out(RENDER[reporter](run));
+    else writeWhole(this.io.cwd, file, RENDER[reporter](run));
   }
 
   private summarize(run: Run): void {
@@ -163,13 +166,10 @@ export class Reporting {
 
 /** Adds an error finding if the findings would look like a pass although nothing was checked or the exit code is not 0. */
 function withoutFalsePass(suite: string, findings: readonly Finding[], exitCode: number): readonly Finding[] {
-  const of = { suite, name: 'the run', seconds: 0 };
   const wrong = findings.some((f) => f.verdict === 'failed' || f.verdict === 'error');
-  if (!wrong && exitCode !== 0)
-    return [...findings, problemFinding(of, 'error', { rule: 'incomplete', message: `the command ended with exit code ${exitCode}` })];
-  if (!findings.some((f) => f.verdict !== 'undecided'))
-    return [...findings, problemFinding(of, 'error', { rule: 'incomplete', message: 'nothing was checked' })];
-  return findings;
+  if (wrong || (exitCode === 0 && findings.some((f) => f.verdict !== 'undecided'))) return findings;
+  const message = exitCode === 0 ? 'nothing was checked' : `the command ended with exit code ${exitCode}`;
+  return [...findings, problemFinding({ suite, name: 'the run', seconds: 0 }, 'error', { rule: 'incomplete', message })];
 }
 
 function withPlaces(finding: Finding, f: (place: Place) => Place): Finding {
@@ -179,24 +179,16 @@ function withPlaces(finding: Finding, f: (place: Place) => Place): Finding {
   return { ...finding, problem: { ...problem, places: problem.places.map(f), trace } };
 }
 
-type ReporterName = 'junit' | 'github' | 'sarif';
-
-const REPORTERS: Readonly<Record<ReporterName, (run: Run) => string>> = { junit, github, sarif };
-
+const REPORTERS = ['junit', 'github', 'sarif'] as const;
 /** The documents in the folder of `--report`. */
-type ReportName = 'index.html' | 'summary.md';
-
-const REPORT: Readonly<Record<ReportName, (run: Run) => string>> = { 'index.html': page, 'summary.md': summary };
+const REPORT_FILES = ['index.html', 'summary.md'] as const;
+const RENDER = { junit, github, sarif, 'index.html': page, 'summary.md': summary };
 
 /** A requested document. */
 interface Wanted {
-  readonly reporter: ReporterName | ReportName;
+  readonly reporter: keyof typeof RENDER;
   /** Undefined means stdout. */
   readonly file: string | undefined;
-}
-
-function render(reporter: Wanted['reporter'], run: Run): string {
-  return { ...REPORTERS, ...REPORT }[reporter](run);
 }
 
 /** `--report`, for the commands that call `host.report`. */
@@ -209,26 +201,18 @@ export function reportOption(): Option {
 
 /** `--reporter`, for the commands that call `host.report`. */
 export function reporterOption(): Option {
-  const names = Object.keys(REPORTERS).join(', ');
-  return new Option(
-    '--reporter <name[=file]>',
-    `write the results in this format (${names}) to the file, or else to stdout with all other output on stderr; repeatable`,
-  ).argParser((text: string, before: readonly Wanted[] | undefined) => [...(before ?? []), wantedFrom(text)]);
-}
-
-function wantedFrom(text: string): Wanted {
-  const wanted = parsed(text);
-  if (wanted !== undefined) return wanted;
-  throw usageError(`--reporter needs ${Object.keys(REPORTERS).join(', ')}, alone or with =FILE, not ${JSON.stringify(text)}`);
+  const names = REPORTERS.join(', ');
+  const description = `write the results in this format (${names}) to the file, or else to stdout with all other output on stderr; repeatable`;
+  return new Option('--reporter <name[=file]>', description).argParser((text: string, before: readonly string[] = []) => {
+    if (parsed(text) === undefined) throw usageError(`--reporter needs ${names}, alone or with =FILE, not ${JSON.stringify(text)}`);
+    return [...before, text];
+  });
 }
 
 function parsed(text: string): Wanted | undefined {
-  const [, name = '', file] = /^([^=]*)(?:=(.+))?$/s.exec(text) ?? [];
-  return isReporter(name) ? { reporter: name, file } : undefined;
-}
-
-function isReporter(name: string): name is ReporterName {
-  return Object.hasOwn(REPORTERS, name);
+  const [, name, file] = /^([^=]*)(?:=(.+))?$/s.exec(text) ?? [];
+  const reporter = REPORTERS.find((one) => one === name);
+  return reporter && { reporter, file };
 }
 
 /** Finds the requested documents without Commander, so that a wrong command line can be reported in them too. */
@@ -240,7 +224,6 @@ function wantedBy(argv: readonly string[]): readonly Wanted[] {
       word === option ? (words[i + 1] ?? []) : word.startsWith(`${option}=`) ? word.slice(option.length + 1) : [],
     );
   const folder = given('--report').at(-1);
-  const report =
-    folder === undefined ? [] : (['index.html', 'summary.md'] as const).map((reporter) => ({ reporter, file: join(folder, reporter) }));
+  const report = folder === undefined ? [] : REPORT_FILES.map((reporter) => ({ reporter, file: join(folder, reporter) }));
   return [...given('--reporter').flatMap((text) => parsed(text) ?? []), ...report];
 }

@@ -16,7 +16,8 @@ interface ModelPaths {
 
 /** The configurations, and all modules that their specifications import. The run itself reports a model that cannot be loaded. */
 export function readByModels(cwd: string, models: readonly ModelPaths[], library: readonly string[] = []): Read {
-  const [files, unknown]: [string[], string[]] = [[], []];
+  const files: string[] = [];
+  const unknown: string[] = [];
   for (const [path, own] of groupBy(models, ({ spec }) => spec)) {
     const found = own.flatMap(({ config }) => orUndefined(() => findSpec(cwd, path, { config, library, configOptional: true })) ?? []);
     const sources = found.flatMap(({ spec, config }) => [spec.path, config.path]);

@@ -59,7 +59,7 @@ async function compare({ path: root }: Folder, coverage: 'guards' | 'none' = 'gu
 async function failure(check: Promise<unknown>): Promise<string> {
   const error = await check.catch((e: unknown) => e);
   expect(error).toBeInstanceOf(Error);
-  return `${String(Object(error).message).replaceAll(/[^\s(]*\/(?=FairLock\.|lock\.|binding\.)/g, '')}\n`;
+  return `${(error as Error).message.replaceAll(/[^\s(]*\/(?=FairLock\.|lock\.|binding\.)/g, '')}\n`;
 }
 
 const FIX: Edit = ['lock.ts', /(acquire\(.*\n)/, `$1${live.block('// lock.ts, in acquire').replace(/^.*\n/, '')}`];

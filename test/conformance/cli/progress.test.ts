@@ -48,6 +48,16 @@ describe('without a terminal', () => {
 });
 
 describe('on a terminal', () => {
+  it('the progress line of several models lists the states and the speed of each running model', () => {
+    const board = new Board(io(true), new Map(['a/m', 'b/m', 'c/m'].map((name) => [name, undefined])));
+    board.update('a/m', { states: 1234, transitions: 0, depth: 3, queue: 0, seconds: 12.37 });
+    board.start('b/m');
+    vi.advanceTimersByTime(12_340);
+    board.finish('c/m');
+    board.line.end();
+    expect(said.at(-2)).toBe('\r\u001b[2K1 of 3 models done · a/m 1,234 states, 100/s · b/m starts · 12.3 s');
+  });
+
   it('on a terminal, the progress line is redrawn on a timer even without updates', () => {
     const line = steadyLine(io(true), () => `${performance.now()} ms`);
     line.show();

@@ -1,7 +1,6 @@
 /** `lockstep conform` with several models gives the same output in parallel and in sequence. */
 import { existsSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { boardText } from '../../../conformance/cli/print/progress.ts';
 import { Folder, type Ran, type Surroundings } from './support.ts';
 
 let folder: Folder;
@@ -160,18 +159,6 @@ describe('several models', () => {
     const { err } = await conform("short('a'), short('b'), short('c')", ['--workers', '2'], { live: true });
     expect(err).toContain('\r\u001b[2K0 of 3 models done · a/m starts · 0.');
     expect(err.endsWith('\r\u001b[2K')).toBe(true);
-    const progress = { states: 1234, transitions: 0, depth: 3, queue: 0, seconds: 1 };
-    expect(
-      boardText(
-        [
-          { name: 'a/m', progress, rate: 99.7 },
-          { name: 'b/m', progress: undefined, rate: undefined },
-        ],
-        1,
-        3,
-        12.34,
-      ),
-    ).toBe('1 of 3 models done · a/m 1,234 states, 100/s · b/m starts · 12.3 s');
   });
 });
 
