@@ -24,6 +24,7 @@ import {
 } from '../../runner/index-node.ts';
 import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, stopwatch, sumOf, truncate } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
+import { type PageStyle, pageStyle, verdictLines } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, naturalNumber, positiveInteger, repeated, threadCount } from '../shared/options.ts';
@@ -138,7 +139,7 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
   const report = { ...result, events, seconds: seconds(), unlogged: unlogged ?? 0, explorer, command: shellLine(host.argv) };
   for (const text of new Set(result.groups.flatMap(({ warnings }) => warnings))) io.err(`Warning: ${text}\n`);
   host.report(validateReport(report));
-  io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, colorsFor(io.colors)));
+  io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, pageStyle(io)));
   return firstUnexplained(report)?.violated === undefined ? CODES[report.verdict] : EXIT.safety;
 }
 
@@ -267,11 +268,11 @@ function validateClaim(report: ValidateReport, colors: Colors): string {
   return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it ${explained}.${gaps}`;
 }
 
-function validateText(report: ValidateReport, colors: Colors): string {
+function validateText(report: ValidateReport, { colors, reading }: PageStyle): string {
   const unexplained = report.groups.flatMap(({ at }) => (at === undefined ? [] : [unexplainedText(at, colors)]));
   const notes = notesOf(report).map((note) => `Note: ${note}`);
   const omitted = report.groups.flatMap((g) => (omissionsText(g) === '' ? [] : `${report.ordinary?.[g.group]}: ${omissionsText(g)}`));
-  const last = [...seeText(report.explorer), `Repeat: ${report.command}`, validateClaim(report, colors)];
+  const last = [...seeText(report.explorer), `Repeat: ${report.command}`, verdictLines(validateClaim(report, colors), reading)];
   return joinBlocks([...unexplained, actionTable(report, colors), [...omitted, ...notes], last]);
 }
 

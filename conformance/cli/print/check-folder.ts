@@ -7,7 +7,7 @@ import { alignColumns, counted, duration, grouped, INTERRUPTED, joinBlocks, oneL
 import type { FolderPlan, Row } from '../../workflows/index.ts';
 import { EXIT } from '../shared/host.ts';
 import { emptyShareFinding } from '../shared/shards.ts';
-import { type PageStyle, paragraph } from './layout.ts';
+import { type PageStyle, verdictLines } from './layout.ts';
 
 export interface FolderRun extends Pick<FolderPlan, 'leftOut' | 'foreign'> {
   readonly folder: string;
@@ -55,7 +55,7 @@ export function folderText(run: FolderRun, { colors, reading, quiet }: FolderSty
         ? []
         : [`In ${counted(partial, 'model')}, a property or a part of one is only tested by another model; --json lists them.`]),
       ...(quiet ? [] : [`Repeat: ${run.command}`]),
-      paragraph(folderClaim(run), reading),
+      verdictLines(folderClaim(run), reading),
     ],
   ]);
 }

@@ -15,7 +15,7 @@ import { type Colors, colorsFor, coverageLine, coverageTable, seeText } from '..
 import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
-import { type PageStyle, paragraph } from './layout.ts';
+import { type PageStyle, verdictLines } from './layout.ts';
 import { traceText } from './trace.ts';
 
 /** Bytes per state are only shown from this many states on, because initial allocations distort smaller counts. */
@@ -161,7 +161,11 @@ export function answerText(answer: Answer, subject: Subject, style: AnswerStyle)
   const isFailure = style.failOnVacuity === true;
   const label = isFailure ? colors.red('Error') : colors.yellow('Warning');
   const vacuity = !quiet || isFailure ? vacuityOf(answer, subject).map((warning) => `${label} ${vacuityLine(warning)}`) : [];
-  const last = [...notes, ...(quiet ? [] : [...seeText(explorer), `Repeat: ${command}`]), paragraph(claimText(answer, subject), reading)];
+  const last = [
+    ...notes,
+    ...(quiet ? [] : [...seeText(explorer), `Repeat: ${command}`]),
+    verdictLines(claimText(answer, subject), reading),
+  ];
   return joinBlocks([...parts, vacuity, last]);
 }
 

@@ -14,7 +14,7 @@ import {
   total,
   wordOf,
 } from '../../workflows/index.ts';
-import { filled, type PageStyle, paragraph } from './layout.ts';
+import { filled, type PageStyle, paragraph, verdictLines } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
@@ -85,7 +85,7 @@ export function conformText(report: ConformReport, { colors, columns, reading, v
     coverageText(report, colors, full || guards),
     leftOutText(task),
     verbose && models.length > MAX_LISTED_MODELS ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n') : '',
-    `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${paragraph(claim(report, colors), reading)}`,
+    `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${verdictLines(claim(report, colors), reading)}`,
   ];
   return joinBlocks(parts);
 }

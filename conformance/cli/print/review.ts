@@ -37,6 +37,7 @@ import {
   type StepOutcome,
   verdictOf,
 } from '../../workflows/index.ts';
+import { type PageStyle, verdictLines } from './layout.ts';
 import { ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
@@ -50,7 +51,7 @@ const IN_FULL = 4;
 /** The maximum number of lines for the changes of one step. */
 const LINES = 6;
 
-export function reviewText(review: Review, colors: Colors): string {
+export function reviewText(review: Review, { colors, reading }: PageStyle): string {
   const changes = changesOf(review);
   const failures = failuresOf(review);
   const { ofChanges, ofDifference, others } = rulesOf(review, changes.slice(0, IN_FULL));
@@ -65,7 +66,7 @@ export function reviewText(review: Review, colors: Colors): string {
     besidesText(review),
     ...review.notes,
     ...unread(review),
-    `${claim(review, colors)} (${duration(review.seconds)})`,
+    `${verdictLines(claim(review, colors), reading)} (${duration(review.seconds)})`,
   ];
   return joinBlocks(parts);
 }

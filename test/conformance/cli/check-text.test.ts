@@ -46,7 +46,7 @@ describe('text output', () => {
     const { out } = await folder.run(['check', 'M.tla'], { columns: 80, isRead: true });
     expect(out).toContain('* net + "a" -> "b" Vote [term |-> 1]');
     expect(out).toMatch(
-      /^Violated for M: Few does not hold after 1 step, on a shortest path\. Bounds:\nnone\. Audited 0 states and the counterexample\.$/m,
+      /^Violated for M: Few does not hold after 1 step, on a shortest path\.\nBounds: none\. Audited 0 states and the counterexample\.$/m,
     );
   });
 

@@ -2,6 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { ALLOCATE_YOUNG, LOADING, OPTIMIZE_EARLY, SCAVENGE_ALONE } from '../../../conformance/cli/shared/server-flags.ts';
 import { CONFORM_FLAGS } from '../../../conformance/support/threads.ts';
+import { LOCKSTEP } from '../../processes.ts';
+import { Folder } from './support.ts';
 
 // V8 ignores an unknown flag, so the command would only be slower.
 it.each([CONFORM_FLAGS.join(' '), ALLOCATE_YOUNG, SCAVENGE_ALONE, ...LOADING, ...OPTIMIZE_EARLY])(
@@ -11,3 +13,13 @@ it.each([CONFORM_FLAGS.join(' '), ALLOCATE_YOUNG, SCAVENGE_ALONE, ...LOADING, ..
     expect([status, stderr]).toEqual([0, '']);
   },
 );
+
+it("process.exit(0) in the user's code is the user's error, and never a pass", ({ onTestFinished }) => {
+  const folder = new Folder();
+  onTestFinished(() => folder.remove());
+  folder.write({ 'binding.mjs': 'process.exit(0);' });
+  const argv = [...LOCKSTEP, 'conform', '--reporter', 'junit'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, argv, { cwd: folder.path, encoding: 'utf8' });
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/^error: your code called process\.exit\(0\)/)]);
+  expect(stdout).toContain('the run did not end');
+});
