@@ -25,7 +25,7 @@ export class Behaviours {
   /** The names of the variables in TLC's order. */
   readonly names: readonly string[];
   /** The indices of the variables in TLC's order. */
-  private readonly order: readonly number[];
+  readonly order: readonly number[];
   /** The first trace that was printed. */
   first: Trace | undefined;
   private readonly messages: Messages;
