@@ -66,11 +66,13 @@ describe('owed steps', () => {
 
   test('a step of a shared, frozen list is waived only for the actions that took it', () => {
     let list: readonly OwedStep<Ballot>[] | undefined;
-    const owed: Plant['owed'] = (steps, a) => {
-      if (a.type === 'Repaint' && a.n === 'n1') list ??= Object.freeze([{ ...steps.paint('n1'), unless: [steps.paint('n1')] }]);
+    const owed: Plant['owed'] = (steps, a, to) => {
+      // The list is first returned for an action that takes the step, so that a cached waiver would hide the later skip.
+      const hasPainted = a.type === 'Repaint' && a.n === 'n1' && nodeOf(to, 'n1').voted;
+      if (hasPainted) list ??= Object.freeze([{ ...steps.paint('n1'), unless: [steps.paint('n1')] }]);
       return list ?? [];
     };
-    expect(ballotDivergence({ owed }).omitted?.step).toBe('Paint(n1)');
+    expect(ballotDivergence({ owed }).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Raise(n2, 1)', 'Vote(n2)'] });
   });
 
   test('a list that the binding changes in place is read again', () => {
