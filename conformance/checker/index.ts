@@ -128,7 +128,7 @@ export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
 export { parseModules } from './syntax/parser.ts';
 // TLC's conventions, for `lockstep tlc`.
-export { type Failure, failureIn, isInitialSet } from './tlc/failure.ts';
+export { failureIn, isInitialSet } from './tlc/failure.ts';
 export { InstanceActions, UNNAMED_ACTION } from './tlc/instance-actions.ts';
 export { misleadingFields } from './tlc/lint.ts';
 export { placeOf, spanOf } from './tlc/places.ts';
