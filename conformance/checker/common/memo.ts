@@ -1,3 +1,16 @@
+/** Returns the value for a key. A missing value is computed and stored. */
+export function getOrCompute<K, V>(
+  cache: { get(key: K): V | undefined; set(key: K, value: V): void },
+  key: K,
+  compute: () => NoInfer<V>,
+): V {
+  const known = cache.get(key);
+  if (known !== undefined) return known;
+  const value = compute();
+  cache.set(key, value);
+  return value;
+}
+
 /** Memoizes a function over a graph with cycles, such as recursive definitions. A node that is met again while it is open counts as `neutral`. */
 export class RecursiveMemo<K extends object, V> {
   private readonly compute: (key: K) => V;

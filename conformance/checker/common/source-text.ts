@@ -1,6 +1,8 @@
 /** Reads the text of an expression from its source. */
 import type { Loc, Source } from './errors.ts';
 
+const TOKEN_IN_CODE = /"(?:[^"\\\n]|\\.)*"|\\\*[^\n]*|\(\*|./sy;
+const TOKEN_IN_COMMENT = /\(\*|\*\)|./sy;
 const lines: WeakMap<Source, readonly string[]> = new WeakMap();
 
 /** The text of a region on one line, without comments. */
@@ -25,10 +27,10 @@ export function prefixOf(text: string, length: number): string {
 
 /** Comments nest, and a string may contain the marks of a comment. */
 function withoutComments(text: string): string {
-  const [inCode, inComment] = [/"(?:[^"\\\n]|\\.)*"|\\\*[^\n]*|\(\*|./sy, /\(\*|\*\)|./sy];
-  let [code, depth] = ['', 0];
+  let code = '';
+  let depth = 0;
   while (code.length < text.length) {
-    const pattern = depth === 0 ? inCode : inComment;
+    const pattern = depth === 0 ? TOKEN_IN_CODE : TOKEN_IN_COMMENT;
     pattern.lastIndex = code.length;
     const token = pattern.exec(text)?.[0] ?? ' ';
     if (token === '(*') depth += 1;

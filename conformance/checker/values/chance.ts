@@ -2,6 +2,8 @@
  * Seeded random numbers. `Chance` matches TLC for operators such as RandomElement, and `Random` picks the steps of simulations. A seed's sequence must never
  * change, because reports quote seeds.
  */
+import { getOrCompute } from '../common/memo.ts';
+
 const MULTIPLIER = 0x5deece66dn;
 const INCREMENT = 0xbn;
 const MASK = (1n << 48n) - 1n;
@@ -68,7 +70,7 @@ let primes: readonly number[] | undefined;
 
 function factorsOf(n: number): readonly number[] {
   const found: number[] = [];
-  for (let d = 2; d * d <= n; d++) while (n % d === 0) [n] = [n / d, found.push(d)];
+  for (let d = 2; d * d <= n; d++) for (; n % d === 0; n /= d) found.push(d);
   return n > 1 ? [...found, n] : found;
 }
 
@@ -139,12 +141,7 @@ export class Random {
     const unseen = this.below(NOVELTY) === 0 ? [] : steps.filter(views.fresh);
     const moving = unseen.length > 0 ? unseen : steps.filter(views.changes);
     const byName = new Map<string, T[]>();
-    for (const step of moving.length > 0 ? moving : steps) {
-      const name = views.name(step);
-      const same = byName.get(name);
-      if (same === undefined) byName.set(name, [step]);
-      else same.push(step);
-    }
+    for (const step of moving.length > 0 ? moving : steps) getOrCompute(byName, views.name(step), () => []).push(step);
     return this.pick(this.pick([...byName.values()]) ?? []);
   }
 

@@ -2,10 +2,9 @@
  * From lazy sets to explicit ones.
  */
 
-import type { Cursor } from './cursors.ts';
-import { FilterCursor, ListCursor, ProductCursor, RangeCursor, SubsetCursor, UnionCursor } from './cursors.ts';
-import type { Id } from './kinds.ts';
+import { type Cursor, filterCursor, ListCursor, productCursor, rangeCursor, subsetCursor, unionCursor } from './cursors.ts';
 import {
+  type Id,
   K_LAZY,
   K_SET,
   L_CAP,
@@ -24,7 +23,7 @@ import {
   TRUE,
 } from './kinds.ts';
 import { HeapSizes } from './sizes.ts';
-import { fail } from './store.ts';
+import { fail } from './storage.ts';
 
 const MAX_INT = 2 ** 31 - 1;
 /** The deferred values are cleared once there are more than this. */
@@ -52,18 +51,9 @@ export abstract class HeapEnumerate extends HeapSizes {
     }
     const size = b - a + 1;
     if (size <= 0) return this.emptySet;
+    if (size > this.thresholds.listedInterval) return this.made(L_INTERVAL, this.int(a), this.int(b));
     const base = this.begin();
-    if (size > this.thresholds.listedInterval) {
-      const low = this.int(a);
-      const high = this.int(b);
-      this.push(low);
-      this.push(high);
-      return this.intern(L_INTERVAL, base);
-    }
-    for (let i = a; i <= b; i++) {
-      const id = this.int(i);
-      this.push(id);
-    }
+    for (let i = a; i <= b; i++) this.push(this.int(i));
     const id = this.intern(K_SET, base);
     if (a === 1) this.initial[b] = id;
     return id;
@@ -71,17 +61,13 @@ export abstract class HeapEnumerate extends HeapSizes {
 
   /** SUBSET s. */
   subsetOf(s: Id): Id {
-    return this.lazy(L_SUBSET, s);
+    return this.made(L_SUBSET, s);
   }
 
   /** [s -> t]. An empty domain gives exactly one function, and otherwise an empty range gives none. */
   fcnSet(s: Id, t: Id): Id {
-    if (s === this.emptySet) {
-      const base = this.begin();
-      this.push(this.emptySeq);
-      return this.setFrom(base);
-    }
-    return t === this.emptySet && this.kind(s) === K_SET ? this.emptySet : this.lazy2(L_FCNSET, s, t);
+    if (s === this.emptySet) return this.made(K_SET, this.emptySeq);
+    return t === this.emptySet && this.kind(s) === K_SET ? this.emptySet : this.made(L_FCNSET, s, t);
   }
 
   /** [f1: S1, ...], for the sets `st[base .. sp)` in the order of the shape; pops them. */
@@ -106,20 +92,7 @@ export abstract class HeapEnumerate extends HeapSizes {
 
   /** Seq(s). */
   seqSet(s: Id): Id {
-    return this.lazy(L_SEQ, s);
-  }
-
-  protected lazy(kind: number, s: Id): Id {
-    const base = this.begin();
-    this.push(s);
-    return this.intern(kind, base);
-  }
-
-  protected lazy2(kind: number, s: Id, t: Id): Id {
-    const base = this.begin();
-    this.push(s);
-    this.push(t);
-    return this.intern(kind, base);
+    return this.made(L_SEQ, s);
   }
 
   // ---- deferred values, which are evaluated per element ---
@@ -133,7 +106,7 @@ export abstract class HeapEnumerate extends HeapSizes {
    * @param constant caches the id of a constant expression between states, so that it is listed only once
    */
   protected defer(kind: typeof L_FILTER | typeof L_FUNCTION, set: Id, f: (x: Id) => Id, constant: { id?: Id } = {}): Id {
-    constant.id ??= this.lazy2(kind, set, this.int(++this.deferrals));
+    constant.id ??= this.made(kind, set, this.int(++this.deferrals));
     const { id } = constant;
     this.deferred.set(id, f);
     return id;
@@ -169,7 +142,7 @@ export abstract class HeapEnumerate extends HeapSizes {
 
   /** The subsets of an explicit set with `k` elements. */
   static kSubsets(heap: HeapEnumerate, set: Id, k: Id): Id {
-    return heap.intVal(k) < 0 ? heap.emptySet : heap.lazy2(L_KSUBSET, set, k);
+    return heap.intVal(k) < 0 ? heap.emptySet : heap.made(L_KSUBSET, set, k);
   }
 
   /** Called between states, to limit the number of deferred values. */
@@ -233,7 +206,8 @@ export abstract class HeapEnumerate extends HeapSizes {
   private isListable(id: Id): boolean {
     const kind = this.kind(id);
     if (kind === L_FUNCTION) return this.closeSize(this.part(id, 0)) <= this.thresholds.maxPowerSet;
-    const [estimate, bound] = [this.sizeBound(id), this.listingBound(kind)];
+    const estimate = this.sizeBound(id);
+    const bound = this.listingBound(kind);
     if (kind === K_SET || estimate <= bound || this.explicit.has(id)) return true;
     if (estimate === Infinity || this.tooLarge.has(id)) return false;
     if (kind === L_CUP) return this.isListable(this.part(id, 0)) && this.isListable(this.part(id, 1));
@@ -246,14 +220,13 @@ export abstract class HeapEnumerate extends HeapSizes {
 
   /** A lazy function with all its values. As in TLC, its domain may be larger than other sets. */
   private tabulate(f: Id): Id {
-    const [set, bound] = [this.part(f, 0), this.thresholds.maxPowerSet];
+    const set = this.part(f, 0);
+    const bound = this.thresholds.maxPowerSet;
     const domain = this.isListable(set) ? this.norm(set) : (this.listed(set, bound) ?? this.refuse(set, bound));
     const base = this.begin();
     for (let i = 0; i < this.words(domain); i++) this.push(this.settle(this.ask(f, this.elem(domain, i))));
     return this.fnFrom(domain, base);
   }
-
-  protected abstract fnFrom(domain: Id, base: number): Id;
 
   /**
    * Enumerates a lazy set if possible, so that it can be part of another value. As in TLC, an infinite set such as Nat stays lazy, but no
@@ -281,25 +254,25 @@ export abstract class HeapEnumerate extends HeapSizes {
     const first = kind >= K_LAZY && this.words(s) > 0 ? this.part(s, 0) : NONE;
     switch (kind) {
       case L_INTERVAL:
-        return new RangeCursor(this, this.intVal(first), this.intVal(this.part(s, 1)));
+        return rangeCursor(this, this.intVal(first), this.intVal(this.part(s, 1)));
       case L_SUBSET:
-        return new SubsetCursor(this, this.powerBase(first));
+        return subsetCursor(this, this.powerBase(first));
       case L_KSUBSET:
-        return new SubsetCursor(this, first, this.intVal(this.part(s, 1)));
+        return subsetCursor(this, first, this.intVal(this.part(s, 1)));
       case L_FCNSET:
         return this.functionCursor(s);
       case L_RECSET:
-        return this.recordCursor(s);
+        return productCursor(this, first, this.factors(s, 1));
       case L_PROD:
-        return this.productCursor(s);
+        return productCursor(this, NONE, this.factors(s, 0));
       case L_CUP:
         return this.unionCursor(s);
       case L_CAP:
         return this.capCursor(s);
       case L_DIFF:
-        return new FilterCursor(this.cursor(first), (x) => !this.has(this.part(s, 1), x));
+        return filterCursor(this.cursor(first), (x) => !this.has(this.part(s, 1), x));
       case L_FILTER:
-        if (this.sizeBound(first) < Infinity) return new FilterCursor(this.cursor(first), (x) => this.ask(s, x) === TRUE);
+        if (this.sizeBound(first) < Infinity) return filterCursor(this.cursor(first), (x) => this.ask(s, x) === TRUE);
         return fail(`Cannot filter ${this.toText(first)}, because it cannot be listed`);
       default:
         return fail(`Cannot list the elements of ${this.toText(s)}`);
@@ -309,11 +282,8 @@ export abstract class HeapEnumerate extends HeapSizes {
   private unionCursor(s: Id): Cursor {
     if (this.isEnumerable(s) || this.sizeBound(s) === Infinity) return new ListCursor(this, this.norm(s));
     const members = (id: Id): Id[] => (this.kind(id) === L_CUP ? this.parts(id).flatMap(members) : [id]);
-    return new UnionCursor(
-      this,
-      members(s).map((member) => this.cursor(member)),
-      this.isListable(s) ? Infinity : this.thresholds.maxUnionWalk,
-    );
+    const cursors = members(s).map((member) => this.cursor(member));
+    return unionCursor(this, cursors, this.isListable(s) ? Infinity : this.thresholds.maxUnionWalk);
   }
 
   private powerBase(s: Id): Id {
@@ -331,38 +301,19 @@ export abstract class HeapEnumerate extends HeapSizes {
     const keys = this.norm(from);
     const n = this.size(keys);
     const sets = new Array<Id>(n).fill(n === 0 ? NONE : this.norm(to));
-    return new ProductCursor(this, sets, (base) => this.fnFrom(keys, base));
+    return productCursor(this, keys, sets);
   }
 
-  private recordCursor(s: Id): Cursor {
-    const shape = this.part(s, 0);
-    const sets: Id[] = [];
-    for (let i = 1; i < this.words(s); i++) {
-      const set = this.part(s, i);
-      if (this.sizeBound(set) === Infinity) {
-        this.notListable(s, set);
-      }
-      sets.push(this.norm(set));
-    }
-    return new ProductCursor(this, sets, (base) => this.fnFrom(shape, base));
-  }
-
-  private productCursor(s: Id): Cursor {
-    const sets: Id[] = [];
-    for (let i = 0; i < this.words(s); i++) {
-      const set = this.part(s, i);
-      if (this.sizeBound(set) === Infinity) {
-        this.notListable(s, set);
-      }
-      sets.push(this.norm(set));
-    }
-    return new ProductCursor(this, sets, (base) => this.sequenceFrom(base));
+  /** The operands of a product from word `first` on, as explicit sets. */
+  private factors(s: Id, first: number): readonly Id[] {
+    const sets = this.parts(s).slice(first);
+    return sets.map((set) => (this.sizeBound(set) === Infinity ? this.notListable(s, set) : this.norm(set)));
   }
 
   private capCursor(s: Id): Cursor {
     const [a, b] = [this.part(s, 0), this.part(s, 1)];
     const [walked, tested] = this.isEnumerable(a) || this.sizeBound(a) <= this.sizeBound(b) ? [a, b] : [b, a];
-    if (this.sizeBound(walked) < Infinity) return new FilterCursor(this.cursor(walked), (x) => this.has(tested, x));
+    if (this.sizeBound(walked) < Infinity) return filterCursor(this.cursor(walked), (x) => this.has(tested, x));
     return fail(`Cannot list the intersection of ${this.toText(a)} and ${this.toText(b)}, because neither can be listed`);
   }
 

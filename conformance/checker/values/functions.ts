@@ -2,21 +2,15 @@
  * Functions, sequences and records. A function is kept in exactly one of three forms (see kinds.ts), which its domain decides.
  */
 
-import type { Id } from './kinds.ts';
-import { BLOCK, HEADER_BITS, K_FN, K_LONG, K_REC, K_SEQ, K_STR, KIND_MASK, L_FUNCTION, NONE } from './kinds.ts';
+import { BLOCK, HEADER_BITS, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET, K_STR, KIND_MASK, L_FUNCTION, NONE } from './kinds.ts';
 import { HeapLazy } from './lazy.ts';
-import { fail } from './store.ts';
+import { fail } from './storage.ts';
 
 /** The id of the integer 1. */
 const ONE = 3;
 
 export abstract class HeapFunctions extends HeapLazy {
   // ---- building ---------------------------------------------------------------------------------------------------------
-
-  /** The sequence of the values `st[base .. sp)`; pops them. */
-  seqFrom(base: number): Id {
-    return this.sequenceFrom(base);
-  }
 
   /** The record of this shape with the values `st[base .. sp)`, in the order of the shape; pops them. */
   recFrom(shape: Id, base: number): Id {
@@ -33,7 +27,7 @@ export abstract class HeapFunctions extends HeapLazy {
     if (n === 0) return this.emptySeq;
     const first = this.elem(keys, 0);
     // The domain is ordered: its first and last element tell whether it is 1..n, or consists of strings only.
-    if (first === ONE && this.elem(keys, n - 1) === ((n << 1) | 1)) return this.sequenceFrom(base);
+    if (first === ONE && this.elem(keys, n - 1) === ((n << 1) | 1)) return this.seqFrom(base);
     const isRecord = (first & 1) === 0 && this.kindOf(first) === K_STR;
     return this.internKeyed(isRecord ? K_REC : K_FN, keys, base);
   }
@@ -61,10 +55,7 @@ export abstract class HeapFunctions extends HeapLazy {
 
   /** The index of a field in a shape, or -1. */
   fieldPos(shape: Id, field: Id): number {
-    const { arena } = this;
-    const o = this.offset(shape);
-    const n = this.words(shape);
-    for (let i = 0; i < n; i++) if (arena[o + i] === field) return i;
+    for (let i = 0, n = this.words(shape); i < n; i++) if (this.part(shape, i) === field) return i;
     return -1;
   }
 
@@ -97,11 +88,6 @@ export abstract class HeapFunctions extends HeapLazy {
     return fail(`DOMAIN needs a function, not ${this.toText(f)}`);
   }
 
-  /** The number of elements of the domain. */
-  fnSize(f: Id): number {
-    return this.isSeq(f) ? this.lengthOf(f) : this.words(f) - 1;
-  }
-
   /** The index of the value of `f` at `x` within the payload, or -1 when `x` is not in the domain. `f` is a function. */
   private slotOf(f: Id, x: Id): number {
     const { arena } = this;
@@ -125,11 +111,6 @@ export abstract class HeapFunctions extends HeapLazy {
     return at < 0 ? -1 : at + 1;
   }
 
-  /** The value at an index from `slotOf`. */
-  private valueAt(f: Id, at: number): Id {
-    return this.kindOf(f) === K_LONG ? this.itemOf(f, at) : this.part(f, at);
-  }
-
   /** f[x]. Throws when `f` is not a function or `x` is not in its domain. */
   apply(f: Id, x: Id): Id {
     if ((f & 1) === 0) {
@@ -151,12 +132,9 @@ export abstract class HeapFunctions extends HeapLazy {
   }
 
   private applySlow(f: Id, x: Id): Id {
-    if (!this.isFn(f)) {
-      if (!this.isAsked(f)) return this.notApplicable(f);
-      return this.has(this.part(f, 0), x) ? this.ask(f, x) : this.notInDomain(f, x);
-    }
-    const at = this.slotOf(f, x);
-    return at < 0 ? this.notInDomain(f, x) : this.valueAt(f, at);
+    if (!this.isFn(f) && !this.isAsked(f)) return fail(`${this.toText(f)} is not a function, so it cannot be applied`);
+    const value = this.applyOr(f, x);
+    return value === NONE ? this.notInDomain(f, x) : value;
   }
 
   /** f[x], or `NONE` when `x` is not in the domain of `f`. Throws when `f` is not a function. */
@@ -166,15 +144,12 @@ export abstract class HeapFunctions extends HeapLazy {
       return this.has(this.part(f, 0), x) ? this.ask(f, x) : NONE;
     }
     const at = this.slotOf(f, x);
-    return at < 0 ? NONE : this.valueAt(f, at);
+    if (at < 0) return NONE;
+    return this.kindOf(f) === K_LONG ? this.itemOf(f, at) : this.part(f, at);
   }
 
   private isAsked(f: Id): boolean {
     return (f & 1) === 0 && this.kindOf(f) === L_FUNCTION;
-  }
-
-  private notApplicable(f: Id): never {
-    return fail(`${this.toText(f)} is not a function, so it cannot be applied`);
   }
 
   private notInDomain(f: Id, x: Id): never {
@@ -248,18 +223,13 @@ export abstract class HeapFunctions extends HeapLazy {
 
   /** x :> v. */
   single(x: Id, v: Id): Id {
+    const domain = this.made(K_SET, x);
     const base = this.begin();
-    this.push(x);
-    const domain = this.setFrom(base);
     this.push(v);
     return this.fnFrom(domain, base);
   }
 
   // ---- sequences --------------------------------------------------------------------------------------------------------
-
-  isSeq(id: Id): boolean {
-    return (id & 1) === 0 && (this.kindOf(id) === K_SEQ || this.kindOf(id) === K_LONG);
-  }
 
   /** Len(s), as a JavaScript number; of a string too, as in TLC. Throws when `s` is not a sequence. */
   len(s: Id): number {

@@ -178,11 +178,9 @@ export class Heap extends HeapFunctions {
         this.pushImages(id, 0, perm);
         return this.setFrom(base);
       case K_SEQ:
-        this.pushImages(id, 0, perm);
-        return this.intern(K_SEQ, base);
       case K_LONG:
         for (let i = 0; i < this.lengthOf(id); i++) this.push(this.permute(this.itemOf(id, i), perm));
-        return this.sequenceFrom(base);
+        return this.seqFrom(base);
       case K_REC:
         this.push(this.domain(id));
         this.pushImages(id, 1, perm);
@@ -196,10 +194,7 @@ export class Heap extends HeapFunctions {
 
   private pushImages(id: Id, first: number, perm: Permutation): void {
     const n = this.size(id);
-    for (let i = first; i < n; i++) {
-      const image = this.permute(this.part(id, i), perm);
-      this.push(image);
-    }
+    for (let i = first; i < n; i++) this.push(this.permute(this.part(id, i), perm));
   }
 
   private permutedFunction(f: Id, perm: Permutation): Id {

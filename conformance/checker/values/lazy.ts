@@ -4,8 +4,8 @@
  */
 
 import { HeapEnumerate } from './enumerate.ts';
-import type { Id } from './kinds.ts';
 import {
+  type Id,
   K_FN,
   K_LAZY,
   K_LONG,
@@ -31,7 +31,7 @@ import {
   NONE,
   TRUE,
 } from './kinds.ts';
-import { fail } from './store.ts';
+import { fail } from './storage.ts';
 
 export abstract class HeapLazy extends HeapEnumerate {
   // ---- membership -------------------------------------------------------------------------------------------------------
@@ -173,7 +173,7 @@ export abstract class HeapLazy extends HeapEnumerate {
     const [x, y] = [this.operand(a), this.operand(b)];
     if (this.isExplicit(x) && this.isExplicit(y)) return this.union(x, y);
     if (x === this.emptySet || x === y) return y;
-    return y === this.emptySet ? x : this.lazy2(L_CUP, x, y);
+    return y === this.emptySet ? x : this.made(L_CUP, x, y);
   }
 
   protected interLazy(a: Id, b: Id): Id {
@@ -185,13 +185,13 @@ export abstract class HeapLazy extends HeapEnumerate {
     if (!this.isSet(b)) this.has(b, a);
     if (this.kind(a) === L_INTERVAL) return this.filterBy(this.norm(a), b, true);
     if (this.kind(b) === L_INTERVAL) return this.filterBy(this.norm(b), a, true);
-    return a === b ? a : this.lazy2(L_CAP, a, b);
+    return a === b ? a : this.made(L_CAP, a, b);
   }
 
   protected diffLazy(a: Id, b: Id): Id {
     if (!this.isSet(a)) return fail(`The left side of \\ must be a set, not ${this.toText(a)}`);
     const x = this.operand(a);
-    return this.isExplicit(x) ? this.filterBy(x, b, false) : this.lazy2(L_DIFF, x, b);
+    return this.isExplicit(x) ? this.filterBy(x, b, false) : this.made(L_DIFF, x, b);
   }
 
   private filterBy(a: Id, b: Id, keep: boolean): Id {

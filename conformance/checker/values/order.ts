@@ -9,9 +9,9 @@
  * another function is done as for a record.
  */
 
-import type { Id } from './kinds.ts';
 import {
   BLOCK,
+  type Id,
   K_BOOL,
   K_FN,
   K_INT,
@@ -34,7 +34,7 @@ import {
   L_SUBSET,
 } from './kinds.ts';
 import { HeapScalars } from './scalars.ts';
-import { fail } from './store.ts';
+import { fail } from './storage.ts';
 
 /** Nat, Int, STRING, Any and Seq(S): TLC's user-defined sets, which compare only with one another. */
 function isSpecialSet(kind: number): boolean {
@@ -43,6 +43,15 @@ function isSpecialSet(kind: number): boolean {
 
 export abstract class HeapOrder extends HeapScalars {
   protected abstract closeSize(id: Id): number;
+
+  isSeq(id: Id): boolean {
+    return (id & 1) === 0 && (this.kindOf(id) === K_SEQ || this.kindOf(id) === K_LONG);
+  }
+
+  /** The number of elements of the domain. */
+  fnSize(f: Id): number {
+    return this.isSeq(f) ? this.lengthOf(f) : this.words(f) - 1;
+  }
 
   // ---- order ------------------------------------------------------------------------------------------------------------
 
@@ -85,8 +94,6 @@ export abstract class HeapOrder extends HeapScalars {
     const { arena } = this;
     if (((a | b) & 1) === 0 && arena[a << 1] === arena[b << 1]) {
       const kind = this.kindOf(a);
-      if (kind === K_STR) return this.cmpNames(a, b);
-      if (kind === K_MODEL) return this.cmpModels(a, kind, b, kind);
       const oa = this.offset(a);
       const ob = this.offset(b);
       if (kind === K_SET || kind === K_SEQ || ((kind === K_REC || kind === K_FN) && arena[oa] === arena[ob])) {
@@ -148,7 +155,7 @@ export abstract class HeapOrder extends HeapScalars {
     return ka === K_MODEL ? -1 : 1;
   }
 
-  /** By length, then by the first part that differs: for two sets, or two sequences. */
+  /** By length, then by the first part that differs. */
   private cmpParts(a: Id, b: Id): number {
     const n = this.words(a);
     const m = this.words(b);
@@ -157,27 +164,13 @@ export abstract class HeapOrder extends HeapScalars {
   }
 
   private cmpFunctions(a: Id, ka: number, b: Id, kb: number): number {
-    if (ka === K_LONG || kb === K_LONG) return this.cmpLong(a, ka, b, kb);
     if (ka === K_SEQ && kb === K_SEQ) return this.cmpParts(a, b);
-    const n = ka === K_SEQ ? this.words(a) : this.words(a) - 1;
-    const m = kb === K_SEQ ? this.words(b) : this.words(b) - 1;
-    if (ka === K_REC && kb !== K_REC && m > 0) this.notComparable(a, b);
-    if (n !== m) return n - m;
-    if (ka === K_SEQ || kb === K_SEQ) return this.cmpSeqKeys(ka === K_SEQ ? b : a, ka === K_SEQ ? 1 : -1);
-    const da = this.part(a, 0);
-    const db = this.part(b, 0);
-    if (da !== db) return this.cmpParts(da, db);
-    return this.cmpWords(this.offset(a), this.offset(b), n + 1);
-  }
-
-  /** One of the two is a long sequence. */
-  private cmpLong(a: Id, ka: number, b: Id, kb: number): number {
-    const isSeq = (kind: number): boolean => kind === K_SEQ || kind === K_LONG;
-    if (ka === K_REC) this.notComparable(a, b);
-    const n = isSeq(ka) ? this.lengthOf(a) : this.words(a) - 1;
-    const m = isSeq(kb) ? this.lengthOf(b) : this.words(b) - 1;
-    if (n !== m) return n - m;
-    if (!isSeq(ka) || !isSeq(kb)) return this.cmpSeqKeys(isSeq(ka) ? b : a, isSeq(ka) ? 1 : -1);
+    if (ka === K_REC && kb !== K_REC && b !== this.emptySeq) this.notComparable(a, b);
+    const bySize = this.fnSize(a) - this.fnSize(b);
+    if (bySize !== 0) return bySize;
+    if (this.isSeq(a) !== this.isSeq(b)) return this.isSeq(a) ? this.cmpSeqKeys(b, 1) : this.cmpSeqKeys(a, -1);
+    // The first part is the domain.
+    if (!this.isSeq(a)) return this.cmpParts(a, b);
     const i = this.firstDifference(a, b);
     return this.cmp(this.itemOf(a, i), this.itemOf(b, i));
   }
@@ -225,90 +218,36 @@ export abstract class HeapOrder extends HeapScalars {
     return this.cmpAlike(a, b) === 0 && this.eqSlow(a, b);
   }
 
+  /** Equality follows from the order, except for lazy sets, which may be parts of a value too. */
   private eqSlow(a: Id, b: Id): boolean {
-    const { arena } = this;
-    if (((a | b) & 1) === 0 && arena[a << 1] === arena[b << 1]) {
-      const kind = this.kindOf(a);
-      if (kind <= K_STR) return false;
-      if (kind === K_MODEL && this.modelType(a) === this.modelType(b)) return false;
-      if (kind === K_SET || kind === K_SEQ) return this.eqParts(a, b, 0);
-      if ((kind === K_REC || kind === K_FN) && this.part(a, 0) === this.part(b, 0)) return this.eqParts(a, b, 1);
-    }
-    return this.eqOther(a, b);
-  }
-
-  private eqOther(a: Id, b: Id): boolean {
     const ka = this.kind(a);
     const kb = this.kind(b);
-    if (ka === kb && ka <= K_STR) return false;
-    if (ka === K_MODEL || kb === K_MODEL) return this.eqModels(a, ka, b, kb);
-    if (ka >= K_LAZY || kb >= K_LAZY) return this.eqLazy(a, ka, b, kb);
-    if (ka === K_SET && kb === K_SET) return this.words(a) === this.words(b) && this.eqParts(a, b, 0);
-    if (ka >= K_SEQ && kb >= K_SEQ) return this.eqFunctions(a, ka, b, kb);
-    return this.notComparable(a, b);
+    if (ka === kb && ka >= K_SET && ka <= K_REC) return this.eqParts(a, b);
+    if ((ka >= K_LAZY || kb >= K_LAZY) && ka !== K_MODEL && kb !== K_MODEL) return this.eqLazy(a, ka, b, kb);
+    return this.cmpOther(a, b) === 0;
   }
 
-  /** Never equal, as the ids differ. */
-  private eqModels(a: Id, ka: number, b: Id, kb: number): boolean {
-    const ta = ka === K_MODEL ? this.modelType(a) : 0;
-    const tb = kb === K_MODEL ? this.modelType(b) : 0;
-    if (ka === K_MODEL && kb === K_MODEL) {
-      if (ta === tb || ta === 0 || tb === 0) return false;
-      this.notComparable(a, b);
-    }
-    if (ta === 0 && tb === 0) return false;
-    return this.notComparable(a, b);
-  }
-
-  /** The words from `first` on, of two payloads of the same length. */
-  private eqParts(a: Id, b: Id, first: number): boolean {
+  private eqParts(a: Id, b: Id): boolean {
     const n = this.words(a);
-    const oa = this.offset(a);
-    const ob = this.offset(b);
-    for (let i = first; i < n; i++) {
-      const x = this.arena[oa + i] as number;
-      const y = this.arena[ob + i] as number;
-      if (x !== y && !this.eq(x, y)) return false;
-    }
+    if (n !== this.words(b)) return false;
+    for (let i = 0; i < n; i++) if (!this.eq(this.part(a, i), this.part(b, i))) return false;
     return true;
-  }
-
-  private eqFunctions(a: Id, ka: number, b: Id, kb: number): boolean {
-    // The lengths can be equal only if both sequences are long.
-    if (ka === K_LONG || kb === K_LONG) return this.cmpLong(a, ka, b, kb) === 0;
-    if (ka === K_SEQ && kb === K_SEQ) return this.words(a) === this.words(b) && this.eqParts(a, b, 0);
-    const n = ka === K_SEQ ? this.words(a) : this.words(a) - 1;
-    const m = kb === K_SEQ ? this.words(b) : this.words(b) - 1;
-    if (ka === K_REC && kb !== K_REC && m > 0) this.notComparable(a, b);
-    if (n !== m) return false;
-    if (ka === K_SEQ || kb === K_SEQ) {
-      this.cmpSeqKeys(ka === K_SEQ ? b : a, 1);
-      return false;
-    }
-    const da = this.part(a, 0);
-    const db = this.part(b, 0);
-    if (da !== db && !this.eqParts(da, db, 0)) return false;
-    return this.eqParts(a, b, 1);
   }
 
   private eqLazy(a: Id, ka: number, b: Id, kb: number): boolean {
     if (isSpecialSet(ka)) return this.cmpSpecial(a, ka, b, kb) === 0;
     if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION)) return this.notComparable(a, b);
-    if (ka === kb && ka === L_SUBSET) return this.eqParts(a, b, 0);
+    if (ka === kb && ka === L_SUBSET) return this.eqParts(a, b);
     // Different operands give different sets, unless an empty one leaves no element, or only the empty function.
     const isLarge = (ka === L_PROD || ka === L_RECSET) && !(this.isEnumerable(a) && this.isEnumerable(b));
-    if (ka === kb && (ka === L_FCNSET || isLarge) && Math.max(this.closeSize(a), this.closeSize(b)) > 1)
-      return this.words(a) === this.words(b) && this.eqParts(a, b, 0);
+    if (ka === kb && (ka === L_FCNSET || isLarge) && Math.max(this.closeSize(a), this.closeSize(b)) > 1) return this.eqParts(a, b);
     return this.eq(this.norm(a), this.norm(b));
   }
 
   /** The operands of a lazy value, in the order in which its constructor takes them. */
   parts(id: Id): readonly Id[] {
-    return Array.from({ length: this.words(id) }, (_, i) => this.part(id, i));
-  }
-
-  /** Word `i` of the payload. */
-  protected part(id: Id, i: number): Id {
-    return this.arena[this.offset(id) + i] as number;
+    const parts: Id[] = [];
+    for (let i = 0, n = this.words(id); i < n; i++) parts.push(this.part(id, i));
+    return parts;
   }
 }

@@ -2,10 +2,9 @@
  * Scalars: integers, booleans, strings, model values.
  */
 
-import type { Id } from './kinds.ts';
-import { K_INT, K_MODEL, K_SEQ, K_SET, K_STR, L_ANY, L_INT, L_NAT, L_STRING } from './kinds.ts';
+import { FALSE, type Id, K_INT, K_MODEL, K_SEQ, K_SET, K_STR, L_ANY, L_INT, L_NAT, L_STRING, TRUE } from './kinds.ts';
 import { locked, NAMES_END, NAMES_LOCK, type SharedValues } from './shared.ts';
-import { fail } from './store.ts';
+import { fail } from './storage.ts';
 import { THRESHOLDS, type Thresholds } from './thresholds.ts';
 import { HeapTrees } from './trees.ts';
 
@@ -39,9 +38,7 @@ export abstract class HeapScalars extends HeapTrees {
     if (shared !== undefined) this.attachNames(shared);
     this.emptySet = this.intern(K_SET, 0);
     this.emptySeq = this.intern(K_SEQ, 0);
-    this.push(0);
-    this.push(2);
-    this.booleanSet = this.intern(K_SET, 0);
+    this.booleanSet = this.made(K_SET, FALSE, TRUE);
     this.nat = this.intern(L_NAT, 0);
     this.intSet = this.intern(L_INT, 0);
     this.stringSet = this.intern(L_STRING, 0);
@@ -59,8 +56,7 @@ export abstract class HeapScalars extends HeapTrees {
 
   private bigInt(n: number): Id {
     if ((n | 0) !== n) fail(`Overflow: ${n} is not a 32-bit integer`);
-    this.push(n);
-    return this.intern(K_INT, this.sp - 1);
+    return this.made(K_INT, n);
   }
 
   isInt(id: Id): boolean {

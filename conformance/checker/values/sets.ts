@@ -1,7 +1,6 @@
 /** Explicit sets: construction, search and set algebra. Operations on lazy sets are in lazy.ts. */
 
-import type { Id } from './kinds.ts';
-import { K_BOOL, K_LAZY, K_MODEL, K_SET, K_STR, NONE } from './kinds.ts';
+import { type Id, K_BOOL, K_LAZY, K_MODEL, K_SET, K_STR, NONE } from './kinds.ts';
 import { HeapOrder } from './order.ts';
 
 const OP_POSITION = 1;
@@ -13,13 +12,13 @@ const OP_DIFF = 6;
 const OP_BIG_UNION = 7;
 
 const CACHE_BITS = 15;
-const EMPTY = new Int32Array(0);
 
 export abstract class HeapSets extends HeapOrder {
   /** Recent results, direct-mapped: operation, two operands, result. */
   private readonly cache: Int32Array = new Int32Array(4 << CACHE_BITS);
-  private scratch: Int32Array = EMPTY;
+  private scratch: Int32Array = new Int32Array(0);
 
+  abstract fnFrom(domain: Id, base: number): Id;
   protected abstract hasLazy(set: Id, x: Id): boolean;
   protected abstract unionLazy(a: Id, b: Id): Id;
   protected abstract interLazy(a: Id, b: Id): Id;
@@ -193,19 +192,14 @@ export abstract class HeapSets extends HeapOrder {
     if (cache[slot] === OP_POSITION && cache[slot + 1] === set && cache[slot + 2] === x) return cache[slot + 3] as number;
     let low = 0;
     let high = n;
-    let found = -1;
     while (low < high) {
       const mid = (low + high) >> 1;
       const c = this.cmp(x, this.arena[o + mid] as number);
-      if (c === 0) {
-        found = mid;
-        break;
-      }
+      if (c === 0) return this.remember(slot, OP_POSITION, set, x, mid);
       if (c < 0) high = mid;
       else low = mid + 1;
     }
-    this.remember(slot, OP_POSITION, set, x, found);
-    return found;
+    return this.remember(slot, OP_POSITION, set, x, -1);
   }
 
   private cacheSlot(op: number, a: Id, b: Id): number {
@@ -213,12 +207,14 @@ export abstract class HeapSets extends HeapOrder {
     return (Math.imul(h ^ (h >>> 15), 0xc2b2ae35) >>> (32 - CACHE_BITS)) << 2;
   }
 
-  private remember(slot: number, op: number, a: Id, b: Id, result: number): void {
+  /** @returns the result */
+  private remember(slot: number, op: number, a: Id, b: Id, result: number): number {
     const { cache } = this;
     cache[slot] = op;
     cache[slot + 1] = a;
     cache[slot + 2] = b;
     cache[slot + 3] = result;
+    return result;
   }
 
   /** x \in set, for explicit and lazy sets; a lazy set is not enumerated. Throws for incomparable values, and when `set` is not a set. */
@@ -238,24 +234,20 @@ export abstract class HeapSets extends HeapOrder {
     const slot = this.cacheSlot(OP_ADD, set, x);
     const { cache } = this;
     if (cache[slot] === OP_ADD && cache[slot + 1] === set && cache[slot + 2] === x) return cache[slot + 3] as number;
-    let result = set;
-    if (this.posIn(set, x) < 0) {
-      const base = this.sp;
-      const n = this.words(set);
-      let low = 0;
-      let high = n;
-      while (low < high) {
-        const mid = (low + high) >> 1;
-        if (this.cmp(x, this.elem(set, mid)) < 0) high = mid;
-        else low = mid + 1;
-      }
-      this.pushElems(set, 0, low);
-      this.push(x);
-      this.pushElems(set, low, n);
-      result = this.intern(K_SET, base);
+    if (this.posIn(set, x) >= 0) return this.remember(slot, OP_ADD, set, x, set);
+    const base = this.sp;
+    const n = this.words(set);
+    let low = 0;
+    let high = n;
+    while (low < high) {
+      const mid = (low + high) >> 1;
+      if (this.cmp(x, this.elem(set, mid)) < 0) high = mid;
+      else low = mid + 1;
     }
-    this.remember(slot, OP_ADD, set, x, result);
-    return result;
+    this.pushParts(set, 0, low);
+    this.push(x);
+    this.pushParts(set, low, n);
+    return this.remember(slot, OP_ADD, set, x, this.intern(K_SET, base));
   }
 
   /** set \ {x}, for an explicit set. */
@@ -263,26 +255,12 @@ export abstract class HeapSets extends HeapOrder {
     const slot = this.cacheSlot(OP_REMOVE, set, x);
     const { cache } = this;
     if (cache[slot] === OP_REMOVE && cache[slot + 1] === set && cache[slot + 2] === x) return cache[slot + 3] as number;
-    let result = set;
     const at = this.posIn(set, x);
-    if (at >= 0) {
-      const base = this.sp;
-      this.pushElems(set, 0, at);
-      this.pushElems(set, at + 1, this.words(set));
-      result = this.intern(K_SET, base);
-    }
-    this.remember(slot, OP_REMOVE, set, x, result);
-    return result;
-  }
-
-  /** Pushes the payload words `from .. to` of a set or sequence. */
-  protected pushElems(set: Id, from: number, to: number): void {
-    this.reserve(to - from);
-    const { st, arena } = this;
-    const o = this.offset(set);
-    let { sp } = this;
-    for (let i = from; i < to; i++) st[sp++] = arena[o + i] as number;
-    this.sp = sp;
+    if (at < 0) return this.remember(slot, OP_REMOVE, set, x, set);
+    const base = this.sp;
+    this.pushParts(set, 0, at);
+    this.pushParts(set, at + 1, this.words(set));
+    return this.remember(slot, OP_REMOVE, set, x, this.intern(K_SET, base));
   }
 
   /** a \cup b. */
@@ -298,9 +276,7 @@ export abstract class HeapSets extends HeapOrder {
     const slot = this.cacheSlot(OP_UNION, a, b);
     const { cache } = this;
     if (cache[slot] === OP_UNION && cache[slot + 1] === a && cache[slot + 2] === b) return cache[slot + 3] as number;
-    const result = this.merge(a, n, b, m);
-    this.remember(slot, OP_UNION, a, b, result);
-    return result;
+    return this.remember(slot, OP_UNION, a, b, this.merge(a, n, b, m));
   }
 
   private merge(a: Id, n: number, b: Id, m: number): Id {
@@ -315,8 +291,8 @@ export abstract class HeapSets extends HeapOrder {
       if (c <= 0) i++;
       if (c >= 0) j++;
     }
-    this.pushElems(a, i, n);
-    this.pushElems(b, j, m);
+    this.pushParts(a, i, n);
+    this.pushParts(b, j, m);
     return this.intern(K_SET, base);
   }
 
@@ -345,9 +321,7 @@ export abstract class HeapSets extends HeapOrder {
       const x = this.elem(a, i);
       if (this.posIn(b, x) >= 0 === (op === OP_INTER)) this.push(x);
     }
-    const result = this.intern(K_SET, base);
-    this.remember(slot, op, a, b, result);
-    return result;
+    return this.remember(slot, op, a, b, this.intern(K_SET, base));
   }
 
   /** UNION s. */
@@ -365,11 +339,9 @@ export abstract class HeapSets extends HeapOrder {
         this.sp = base;
         return this.bigUnionLazy(s);
       }
-      this.pushElems(part, 0, this.words(part));
+      this.pushParts(part, 0, this.words(part));
     }
-    const result = this.setFrom(base);
-    this.remember(slot, OP_BIG_UNION, s, 0, result);
-    return result;
+    return this.remember(slot, OP_BIG_UNION, s, 0, this.setFrom(base));
   }
 
   /** a \subseteq b. Throws when `a` cannot be enumerated. */
@@ -397,4 +369,9 @@ export abstract class HeapSets extends HeapOrder {
     for (let i = from; i < n; i++) if (this.posIn(b, this.elem(a, i)) < 0) return false;
     return true;
   }
+}
+
+/** The elements of an explicit set. */
+export function elementsOf(heap: HeapSets, set: number): number[] {
+  return Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
 }

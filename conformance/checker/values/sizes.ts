@@ -1,8 +1,21 @@
 /** Computes the size of a lazy set from its form, without enumerating it. */
-import type { Id } from './kinds.ts';
-import { K_LAZY, K_SET, L_CAP, L_CUP, L_DIFF, L_FCNSET, L_FILTER, L_INTERVAL, L_KSUBSET, L_PROD, L_RECSET, L_SUBSET } from './kinds.ts';
+import {
+  type Id,
+  K_LAZY,
+  K_SET,
+  L_CAP,
+  L_CUP,
+  L_DIFF,
+  L_FCNSET,
+  L_FILTER,
+  L_INTERVAL,
+  L_KSUBSET,
+  L_PROD,
+  L_RECSET,
+  L_SUBSET,
+} from './kinds.ts';
 import { HeapSets } from './sets.ts';
-import { fail } from './store.ts';
+import { fail } from './storage.ts';
 
 export abstract class HeapSizes extends HeapSets {
   isEnumerable(id: Id): boolean {

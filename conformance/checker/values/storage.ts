@@ -36,15 +36,6 @@ export function spread(n: number): number {
   return x ^ (x >>> 16);
 }
 
-/** The content hash of an integer that is its own id. */
-function smallHashA(id: Id): number {
-  return spread(id ^ 0x3c6ef372);
-}
-
-function smallHashB(id: Id): number {
-  return spread(id ^ 0x1b56c4e9);
-}
-
 /** Copies an array into one of twice the length. */
 export function doubled(a: Int32Array): Int32Array<ArrayBuffer> {
   const b = new Int32Array(a.length * 2);
@@ -157,14 +148,19 @@ export abstract class HeapStorage {
     return (this.arena[id << 1] as number) >>> HEADER_BITS;
   }
 
+  /** Word `i` of the payload. */
+  protected part(id: Id, i: number): Id {
+    return this.arena[(id << 1) + BLOCK + i] as number;
+  }
+
   /** One half of the content hash: the same in every run and every heap. */
   hashOfA(id: Id): number {
-    return (id & 1) !== 0 ? smallHashA(id) : (this.arena[(id << 1) + 2] as number);
+    return (id & 1) !== 0 ? spread(id ^ 0x3c6ef372) : (this.arena[(id << 1) + 2] as number);
   }
 
   /** The other half. */
   hashOfB(id: Id): number {
-    return (id & 1) !== 0 ? smallHashB(id) : (this.arena[(id << 1) + 3] as number);
+    return (id & 1) !== 0 ? spread(id ^ 0x1b56c4e9) : (this.arena[(id << 1) + 3] as number);
   }
 
   /** Whether every set in the value can be enumerated. Only such values may be in a state. */
@@ -174,12 +170,7 @@ export abstract class HeapStorage {
     const { shared } = this;
     if (shared === undefined) return this.unsettled.size === 0 || !this.unsettled.has(id);
     // Another thread may have made the value.
-    return shared.control[UNSETTLED] === 0 || this.holdsSettled(id);
-  }
-
-  private holdsSettled(id: Id): boolean {
-    const kind = this.kindOf(id);
-    return kind < K_SET || kind >= K_LAZY || this.partsSettled(this.offset(id), this.words(id));
+    return shared.control[UNSETTLED] === 0 || this.kindOf(id) < K_SET || this.partsSettled(this.offset(id), this.words(id));
   }
 
   /** The bytes that values take. */
@@ -345,6 +336,16 @@ export abstract class HeapStorage {
   /** Makes room for `n` more words on the stack. */
   protected reserve(n: number): void {
     while (this.sp + n > this.st.length) this.st = doubled(this.st);
+  }
+
+  /** Pushes the payload words `from .. to - 1` of a value. */
+  protected pushParts(id: Id, from: number, to: number): void {
+    this.reserve(to - from);
+    const { st, arena } = this;
+    const o = this.offset(id);
+    let { sp } = this;
+    for (let i = from; i < to; i++) st[sp++] = arena[o + i] as number;
+    this.sp = sp;
   }
 
   /** Writes the block at `at`: header, hashes, and the payload from `st[base ..]`. */

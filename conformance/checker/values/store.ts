@@ -1,10 +1,7 @@
 /** Interning: equal payloads get one id. States and values are looked up here millions of times a second. */
 
-import type { Id } from './kinds.ts';
-import { BLOCK, HEADER_BITS, K_LAZY, K_SET, KIND_MASK, NONE } from './kinds.ts';
+import { BLOCK, HEADER_BITS, type Id, K_LAZY, K_SET, KIND_MASK, NONE } from './kinds.ts';
 import { FIBONACCI, HEADER_MIX, HeapStorage, POSITION, slotMix } from './storage.ts';
-
-export { fail } from './storage.ts';
 
 export abstract class HeapStore extends HeapStorage {
   /** The explicit set of a lazy one; every other value unchanged. Raises an error if the set cannot be enumerated. */
@@ -43,6 +40,14 @@ export abstract class HeapStore extends HeapStorage {
       s = (s + 2) & tableMask;
     }
     return this.create(header, base, hash);
+  }
+
+  /** The value of this kind with a payload of one or two words. */
+  protected made(kind: number, first: Id, second: Id = NONE): Id {
+    const base = this.begin();
+    this.push(first);
+    if (second !== NONE) this.push(second);
+    return this.intern(kind, base);
   }
 
   /** The set with the elements `st[base .. sp)` in any order, or `NONE` if it is new or an element is given twice. The hash of a set needs no order. */
@@ -124,10 +129,9 @@ export abstract class HeapStore extends HeapStorage {
       s = (s + 2) & tableMask;
     }
     const base = this.sp;
-    this.reserve(n);
-    const { st } = this;
-    for (let i = 0; i < n; i++) st[base + i] = arena[o + i] as number;
-    st[base + at] = word;
+    this.pushParts(id, 0, n);
+    this.st[base + at] = word;
+    this.sp = base;
     return this.create(header, base, hash);
   }
 
@@ -155,10 +159,9 @@ export abstract class HeapStore extends HeapStorage {
       s = (s + 2) & tableMask;
     }
     const base = this.sp;
-    this.reserve(n + 1);
-    const { st } = this;
-    for (let i = 0; i < n; i++) st[base + i] = arena[o + i] as number;
-    st[base + n] = word;
+    this.pushParts(id, 0, n);
+    this.push(word);
+    this.sp = base;
     return this.create(header, base, hash);
   }
 

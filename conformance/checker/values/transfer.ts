@@ -42,11 +42,7 @@ export class ValuePacker {
     if (kind === K_INT) return [kind, 1, heap.intVal(id)];
     if (kind === K_STR || kind === K_MODEL) return [kind, 1, names.push(kind === K_STR ? heap.strVal(id) : heap.modelName(id)) - 1];
     if (kind >= K_LAZY) throw new Error('internal: a set that is not enumerated stands in a state');
-    const o = heap.offset(id);
-    const n = heap.size(id);
-    const entry = [kind, n];
-    for (let i = 0; i < n; i++) entry.push(this.add(heap.arena[o + i] as number));
-    return entry;
+    return [kind, heap.size(id), ...heap.parts(id).map((part) => this.add(part))];
   }
 
   packed(): PackedValues {

@@ -6,8 +6,7 @@
  * Blocks and inner nodes are sequences themselves. Only the last node of each level may be partial, and the tree has minimal height. Its shape therefore
  * depends only on the number of blocks, and equal sequences have equal ids.
  */
-import type { Id } from './kinds.ts';
-import { BLOCK, K_LONG, K_SEQ } from './kinds.ts';
+import { type Id, K_LONG, K_SEQ } from './kinds.ts';
 import { HeapStore } from './store.ts';
 
 /** The words of a node: the tree, the number of its blocks (an integer of TLA+), and the elements that follow. */
@@ -29,12 +28,8 @@ export abstract class HeapTrees extends HeapStore {
     return height;
   }
 
-  private word(id: Id, i: number): Id {
-    return this.arena[(id << 1) + BLOCK + i] as number;
-  }
-
   private blocksOf(s: Id): number {
-    return this.word(s, BLOCKS) >> 1;
+    return this.part(s, BLOCKS) >> 1;
   }
 
   /** The number of elements of a sequence in either form. */
@@ -44,40 +39,29 @@ export abstract class HeapTrees extends HeapStore {
 
   /** Block `n` of a long sequence, or its ancestor `level` levels up. */
   private block(s: Id, n: number, level = 0): Id {
-    let at = this.word(s, TREE);
-    for (let k = this.heightOf(this.blocksOf(s)) - 1; k >= level; k--) at = this.word(at, (n >> (this.bits * k)) & (this.width - 1));
+    let at = this.part(s, TREE);
+    for (let k = this.heightOf(this.blocksOf(s)) - 1; k >= level; k--) at = this.part(at, (n >> (this.bits * k)) & (this.width - 1));
     return at;
   }
 
   /** Element `i`, from 0, of a sequence that has it. */
   protected itemOf(s: Id, i: number): Id {
-    if (this.kindOf(s) !== K_LONG) return this.word(s, i);
+    if (this.kindOf(s) !== K_LONG) return this.part(s, i);
     const n = i >> this.bits;
     const m = this.blocksOf(s);
-    return n < m ? this.word(this.block(s, n), i & (this.width - 1)) : this.word(s, REST + i - m * this.width);
+    return n < m ? this.part(this.block(s, n), i & (this.width - 1)) : this.part(s, REST + i - m * this.width);
   }
 
   /** Pushes the elements `from .. to - 1`. */
   protected pushItems(s: Id, from: number, to: number): void {
-    if (this.kindOf(s) !== K_LONG) {
-      this.pushWords(s, from, to - from);
-      return;
-    }
+    if (this.kindOf(s) !== K_LONG) return this.pushParts(s, from, to);
     const blocks = this.blocksOf(s);
     let i = from;
     for (; i < to && i >> this.bits < blocks; i = ((i >> this.bits) + 1) << this.bits) {
       const first = i & (this.width - 1);
-      this.pushWords(this.block(s, i >> this.bits), first, Math.min(to - i, this.width - first));
+      this.pushParts(this.block(s, i >> this.bits), first, Math.min(first + to - i, this.width));
     }
-    if (i < to) this.pushWords(s, REST + i - blocks * this.width, to - i);
-  }
-
-  private pushWords(id: Id, first: number, n: number): void {
-    this.reserve(n);
-    const { arena, st, sp } = this;
-    const o = (id << 1) + BLOCK + first;
-    for (let i = 0; i < n; i++) st[sp + i] = arena[o + i] as number;
-    this.sp = sp + n;
+    if (i < to) this.pushParts(s, REST + i - blocks * this.width, REST + to - blocks * this.width);
   }
 
   /** Builds a long sequence from a tree and the tail `st[base .. sp)`, which it pops. */
@@ -92,7 +76,7 @@ export abstract class HeapTrees extends HeapStore {
   }
 
   /** The sequence of the values `st[base .. sp)`; pops them. */
-  protected sequenceFrom(base: number): Id {
+  seqFrom(base: number): Id {
     const length = this.sp - base;
     if (!this.lists || length <= this.thresholds.flatSequence) return this.intern(K_SEQ, base);
     const blocks = (length - 1) >> this.bits;
@@ -126,11 +110,11 @@ export abstract class HeapTrees extends HeapStore {
     if (!isLong) {
       this.pushItems(s, 0, this.thresholds.flatSequence);
       this.push(word);
-      return this.sequenceFrom(base);
+      return this.seqFrom(base);
     }
     const blocks = this.blocksOf(s);
     this.pushItems(s, blocks * this.width, (blocks + 1) * this.width);
-    const tree = this.grown(this.word(s, TREE), blocks, this.intern(K_SEQ, base));
+    const tree = this.grown(this.part(s, TREE), blocks, this.intern(K_SEQ, base));
     this.push(word);
     return this.long(tree, blocks + 1, base);
   }
@@ -139,28 +123,19 @@ export abstract class HeapTrees extends HeapStore {
   private grown(tree: Id, blocks: number, block: Id): Id {
     const height = this.heightOf(blocks);
     if (blocks < 1 << (this.bits * height)) return this.withBlock(tree, height, blocks, block);
-    const base = this.begin();
-    this.push(tree);
-    this.push(this.tower(height, block));
-    return this.intern(K_SEQ, base);
+    return this.made(K_SEQ, tree, this.tower(height, block));
   }
 
   /** Adds block number `n` below a node of this height. */
   private withBlock(node: Id, height: number, n: number, block: Id): Id {
     const at = (n >> (this.bits * (height - 1))) & (this.width - 1);
     if (at === this.words(node)) return this.internAppended(node, this.tower(height - 1, block));
-    return this.internReplaced(node, at, this.withBlock(this.word(node, at), height - 1, n, block));
+    return this.internReplaced(node, at, this.withBlock(this.part(node, at), height - 1, n, block));
   }
 
   /** A node of this height that contains only one block. */
   private tower(height: number, block: Id): Id {
-    let at = block;
-    for (let level = 0; level < height; level++) {
-      const base = this.begin();
-      this.push(at);
-      at = this.intern(K_SEQ, base);
-    }
-    return at;
+    return height === 0 ? block : this.made(K_SEQ, this.tower(height - 1, block));
   }
 
   /** The prefix of length `n`, which must not exceed the sequence's length. */
@@ -183,10 +158,10 @@ export abstract class HeapTrees extends HeapStore {
     if (height === 0) return node;
     const bits = this.bits * (height - 1);
     const last = (blocks - 1) >> bits;
-    const part = this.cut(this.word(node, last), height - 1, blocks - (last << bits));
-    if (last === this.words(node) - 1 && part === this.word(node, last)) return node;
+    const part = this.cut(this.part(node, last), height - 1, blocks - (last << bits));
+    if (last === this.words(node) - 1 && part === this.part(node, last)) return node;
     const base = this.begin();
-    for (let i = 0; i < last; i++) this.push(this.word(node, i));
+    for (let i = 0; i < last; i++) this.push(this.part(node, i));
     this.push(part);
     return this.intern(K_SEQ, base);
   }
@@ -201,7 +176,7 @@ export abstract class HeapTrees extends HeapStore {
     if (from === 0) return this.beginning(s, to);
     const base = this.begin();
     this.pushItems(s, from, to);
-    return this.sequenceFrom(base);
+    return this.seqFrom(base);
   }
 
   /** The concatenation of two sequences. */
@@ -215,31 +190,31 @@ export abstract class HeapTrees extends HeapStore {
     const base = this.begin();
     this.pushItems(s, 0, this.lengthOf(s));
     this.pushItems(t, 0, n);
-    return this.sequenceFrom(base);
+    return this.seqFrom(base);
   }
 
   /** A long sequence with the element at index `i`, from 0, replaced. */
   protected replacedIn(s: Id, i: number, word: Id): Id {
     const blocks = this.blocksOf(s);
     if (i >= blocks * this.width) return this.internReplaced(s, REST + i - blocks * this.width, word);
-    return this.internReplaced(s, TREE, this.replacedBelow(this.word(s, TREE), this.heightOf(blocks), i, word));
+    return this.internReplaced(s, TREE, this.replacedBelow(this.part(s, TREE), this.heightOf(blocks), i, word));
   }
 
   private replacedBelow(node: Id, height: number, i: number, word: Id): Id {
     const at = (i >> (this.bits * height)) & (this.width - 1);
-    return this.internReplaced(node, at, height === 0 ? word : this.replacedBelow(this.word(node, at), height - 1, i, word));
+    return this.internReplaced(node, at, height === 0 ? word : this.replacedBelow(this.part(node, at), height - 1, i, word));
   }
 
   /** The position, from 0, of the first element in which two different long sequences of the same length differ. */
   protected firstDifference(a: Id, b: Id): number {
     const blocks = this.blocksOf(a);
-    let [x, y] = [this.word(a, TREE), this.word(b, TREE)];
+    let [x, y] = [this.part(a, TREE), this.part(b, TREE)];
     if (x === y) return blocks * this.width + this.firstOther(a, b) - REST;
     let at = 0;
     for (let level = this.heightOf(blocks); level >= 0; level--) {
       const i = this.firstOther(x, y);
       at = at * this.width + i;
-      [x, y] = [this.word(x, i), this.word(y, i)];
+      [x, y] = [this.part(x, i), this.part(y, i)];
     }
     return at;
   }
@@ -247,7 +222,7 @@ export abstract class HeapTrees extends HeapStore {
   /** The first word in which two values differ. */
   private firstOther(a: Id, b: Id): number {
     let i = 0;
-    while (this.word(a, i) === this.word(b, i)) i += 1;
+    while (this.part(a, i) === this.part(b, i)) i += 1;
     return i;
   }
 }
