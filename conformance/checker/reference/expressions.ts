@@ -25,12 +25,6 @@ import {
   type Value,
 } from './values.ts';
 
-/** `x, y \in S` is short for `x \in S, y \in S`. */
-const separate = (bounds: readonly Binder[]): readonly Binder[] =>
-  bounds.every(({ syms }) => syms.length === 1)
-    ? bounds
-    : bounds.flatMap((bound) => (bound.tuple || bound.syms.length === 1 ? bound : bound.syms.map((sym) => ({ ...bound, syms: [sym] }))));
-
 export const UNASSIGNED = 'has no value yet';
 
 export abstract class Evaluator {
@@ -225,18 +219,17 @@ export abstract class Evaluator {
    * @param condition what `test` evaluates, if it does nothing where that is false
    */
   protected someBinding(bounds: readonly Binder[], env: Env, step: Step, test: (env: Env) => boolean | undefined, condition?: X): boolean {
-    const binders = separate(bounds);
-    const sets = binders.map(({ set }) => this.operand(set, env, step));
+    const sets = bounds.map(({ set }) => this.operand(set, env, step));
     const from = (i: number, inner: Env): boolean => {
       this.u.spend();
       if (i < 0) return test(inner) === true;
-      const binder = nth(binders, i);
+      const binder = nth(bounds, i);
       const mayHold = fieldTests(this, binder, i === 0 ? condition : undefined, inner);
       for (const item of this.u.elements(nth(sets, i)()))
         if (mayHold(item) && from(i - 1, this.bindPattern(inner, binder, item))) return true;
       return false;
     };
-    return from(binders.length - 1, env);
+    return from(bounds.length - 1, env);
   }
 
   private bindPattern(env: Env, { syms, tuple }: Pick<Binder, 'syms' | 'tuple'>, value: Value): Env {
@@ -296,12 +289,11 @@ export abstract class Evaluator {
 
   /** The domain of a function, and the binding of its names for a key. */
   protected signature({ bounds }: XOf<'fcn'>, env: Env, step: Step): { domain: ReturnType<Operand>; envOf: (key: Value) => Env } {
-    const binders = separate(bounds);
-    const sets = binders.map(({ set }) => this.operand(set, env, step));
-    const parts = (key: Value): readonly Value[] => (binders.length === 1 ? [key] : this.u.items(key));
+    const sets = bounds.map(({ set }) => this.operand(set, env, step));
+    const parts = (key: Value): readonly Value[] => (bounds.length === 1 ? [key] : this.u.items(key));
     return {
-      domain: binders.length === 1 ? nth(sets, 0)() : product(this.u, sets),
-      envOf: (key) => parts(key).reduce((outer: Env, part, i) => this.bindPattern(outer, nth(binders, i), part), env),
+      domain: bounds.length === 1 ? nth(sets, 0)() : product(this.u, sets),
+      envOf: (key) => parts(key).reduce((outer: Env, part, i) => this.bindPattern(outer, nth(bounds, i), part), env),
     };
   }
 

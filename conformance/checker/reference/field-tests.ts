@@ -1,13 +1,13 @@
 /**
- * Most of the interpreter's work would go into conditions such as `m.type = "Ack" /\ m.to = i /\ ...`, once for each message. Here their
- * first conjuncts are read once for all messages. The comparisons and their order stay the same, and so do their errors.
+ * In our message-passing models, most of the interpreter's work would go into conditions such as `m.type = "Ack" /\ m.to = i /\ ...`, once
+ * for each message. Here their first conjuncts are read once for all messages. The comparisons, their order and their errors stay the same.
  */
 import type { Binder, X } from '../semantics/ir.ts';
 import type { Env, Names } from './names.ts';
 import type { Universe, Value } from './values.ts';
 
 /** About the work of interpreting a test. A sample has a budget of work, so counting less would enlarge it instead of saving time. */
-const WORK = 7;
+const WORK = 6;
 
 const always = (): boolean => true;
 

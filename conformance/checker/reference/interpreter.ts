@@ -106,15 +106,10 @@ export class Interpreter extends Evaluator {
     const step = stepOf(goal, built);
     const a = x.args[0] ?? x;
     const b = x.args[1] ?? x;
+    const all = (terms: readonly Term[]): boolean => this.solveAll(terms, 0, goal, built, then);
     switch (x.op) {
       case '/\\':
-        return this.solveAll(
-          x.args.map((arg) => ({ x: arg, env })),
-          0,
-          goal,
-          built,
-          then,
-        );
+        return all(x.args.map((arg) => ({ x: arg, env })));
       case '\\/':
         return x.args.some((arg) => this.solve(arg, env, goal, built, then));
       case '=>':
@@ -123,14 +118,7 @@ export class Interpreter extends Evaluator {
         return built === undefined ? this.compose(x, env, goal, then) : giveUp('\\cdot');
       case 'UNCHANGED': {
         const { x: kept, env: inner } = this.names.behind(a, env);
-        if (kept.k === 'tuple')
-          return this.solveAll(
-            kept.items.map((item) => ({ x: unchanged(item), env: inner })),
-            0,
-            goal,
-            built,
-            then,
-          );
+        if (kept.k === 'tuple') return all(kept.items.map((item) => ({ x: unchanged(item), env: inner })));
         const variable = this.unassigned(kept, inner, true, built);
         return variable && then(assign(built, variable, this.value(kept, inner, step)));
       }

@@ -56,12 +56,7 @@ function concat(u: Universe, s: Value, t: Value): Value {
 function orders(u: Universe, items: readonly Value[]): readonly (readonly Value[])[] {
   u.spend(items.length + 1);
   if (items.length === 0) return [[]];
-  return items.flatMap((first, i) =>
-    orders(
-      u,
-      items.filter((_, j) => j !== i),
-    ).map((rest) => [first, ...rest]),
-  );
+  return items.flatMap((first, i) => orders(u, items.toSpliced(i, 1)).map((rest) => [first, ...rest]));
 }
 
 /** An insertion sort, as in TLC. That decides the result if `before` is not a strict total order. */

@@ -42,7 +42,10 @@ export class MemoizingInterpreter extends Interpreter {
   override holds(x: X, env: Env, step: Step): boolean {
     const reads = env === undefined ? this.readsOf(x) : undefined;
     if (reads === undefined) return super.holds(x, env, step);
-    if (this.nodes > MAX_NODES) [this.answers, this.nodes] = [{}, 0];
+    if (this.nodes > MAX_NODES) {
+      this.answers = {};
+      this.nodes = 0;
+    }
     let at = this.child(this.answers, x);
     for (const variable of reads.now) at = this.child(at, valueIn(step.now, variable));
     for (const variable of reads.next) at = this.child(at, valueIn(step.next, variable));

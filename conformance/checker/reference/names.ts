@@ -1,5 +1,6 @@
 /** What names mean to the reference interpreter. An argument stays an expression, so that a prime on the parameter reaches it. */
 import { nth } from '../common/cast.ts';
+import { getOrCompute } from '../common/memo.ts';
 import {
   type Arg,
   type Callee,
@@ -74,9 +75,8 @@ export function inOwnTerms(names: Names, own: OwnAction, env: Env): Term {
     .map((value) => names.behind(value, env).x)
     .map((x) => (x.k === 'ref' && x.sym.k === 'var' ? x.sym : undefined));
   const restore = (x: X, sym = ownVariable(own, renamed, x)): X | undefined => sym && { k: 'ref', sym, loc: x.loc };
-  const [known, key] = [rewriters.get(own) ?? new Map<string, Rewriter>(), renamed.map((v) => v?.name).join()];
-  const rewriter = known.get(key) ?? new Rewriter((x) => restore(x));
-  rewriters.set(own, known.set(key, rewriter));
+  const known = getOrCompute(rewriters, own, () => new Map());
+  const rewriter = getOrCompute(known, renamed.map((v) => v?.name).join(), () => new Rewriter((x) => restore(x)));
   const copies = new Map<Env, Env>();
   const copy = (at: Env): Env => {
     if (at === undefined || copies.has(at)) return copies.get(at);
