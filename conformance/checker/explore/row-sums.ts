@@ -70,14 +70,14 @@ export class RowSums {
     const { state, base, sums, ranges } = this;
     let isStep = !state.isGiven;
     for (const { segment } of this.segments) if (segment.whole !== NONE) isStep = false;
-    if (!isStep || this.baseOf !== state.es) this.rebase(isStep);
+    if (!isStep || this.baseOf !== state.currentVersion) this.rebase(isStep);
     if (!isStep) return base;
     for (let i = 0; i < sums.length; i++) sums[i] = base[i] as number;
-    const { S, T, changed } = state;
+    const { currentSlots, nextSlots, changed } = state;
     for (let i = 0; i < ranges.length; i += 3) {
       if (changed[ranges[i] as number] === 0) continue;
       for (let k = ranges[i + 1] as number; k < (ranges[i + 2] as number); k++)
-        if (S[k] !== T[k]) this.replace(sums, k, S[k] as number, T[k] as number);
+        if (currentSlots[k] !== nextSlots[k]) this.replace(sums, k, currentSlots[k] as number, nextSlots[k] as number);
     }
     for (const { segment, cell } of this.segments) {
       const { changes } = segment;
@@ -97,7 +97,7 @@ export class RowSums {
     }
     this.isValid = false;
     this.baseOf = -1;
-    const values = isCurrent ? state.S : state.T;
+    const values = isCurrent ? state.currentSlots : state.nextSlots;
     for (let i = 0; i < ranges.length; i += 3) {
       for (let k = ranges[i + 1] as number, end = ranges[i + 2] as number; k < end; k++) {
         if (values[k] === slots[k]) continue;
@@ -107,11 +107,11 @@ export class RowSums {
     }
     for (const summed of segments) {
       const { segment } = summed;
-      const count = isCurrent ? segment.sn : segment.list();
-      this.rebaseSegment(summed, isCurrent ? segment.s : segment.t, count);
+      const { items, count } = segment.elements(!isCurrent);
+      this.rebaseSegment(summed, items, count);
     }
     this.isValid = true;
-    if (isCurrent) this.baseOf = state.es;
+    if (isCurrent) this.baseOf = state.currentVersion;
   }
 
   /** Both lists are in the same order, so one pass finds the elements that were added and removed. */

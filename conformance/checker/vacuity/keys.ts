@@ -1,4 +1,6 @@
 /** Gives expressions keys. Two expressions with the same key have the same value, but two with the same value may have different keys. */
+
+import { getOrCompute } from '../common/memo.ts';
 import type { Gen } from '../compile/generator/gen.ts';
 import { type Arg, boundBy, type Callee, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { bindingOf, entered, type Scope } from '../semantics/unfolding.ts';
@@ -96,8 +98,6 @@ export class Keys {
   }
 
   private number(thing: object | string): number {
-    const known = this.numbers.get(thing) ?? this.numbers.size;
-    this.numbers.set(thing, known);
-    return known;
+    return getOrCompute(this.numbers, thing, () => this.numbers.size);
   }
 }

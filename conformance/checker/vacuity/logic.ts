@@ -3,6 +3,8 @@
  * the same text and arguments share an atom.
  */
 import { nth } from '../common/cast.ts';
+import { getOrCompute } from '../common/memo.ts';
+import { nativeOf } from '../compile/analysis/forms.ts';
 import type { Gen } from '../compile/generator/gen.ts';
 import { always, both, either, eventually, type Formula, TemporalCompiler } from '../compile/program/temporal.ts';
 import { constantIn, someArgument } from '../compile/program/temporal-scope.ts';
@@ -136,10 +138,9 @@ export class Logic {
 
   private isReflexive(x: X, scope: Scope): boolean {
     if (x.k !== 'prim' && x.k !== 'call') return false;
-    const op = x.k === 'prim' ? undefined : x.op;
-    const name = x.k === 'prim' ? x.op : op?.k === 'op' ? op.native : undefined;
+    const name = x.k === 'prim' ? x.op : nativeOf(x);
     const [a, b] = x.args;
-    if (!REFLEXIVE.has(name ?? '') || a === undefined || b === undefined || a.k === 'opArg' || b.k === 'opArg') return false;
+    if (!REFLEXIVE.has(name) || a === undefined || b === undefined || a.k === 'opArg' || b.k === 'opArg') return false;
     return this.keys.of(a, scope) === this.keys.of(b, scope);
   }
 
@@ -161,8 +162,6 @@ export class Logic {
   }
 
   private atom(key: string, negated: boolean): Formula {
-    const atom = this.atoms.get(key) ?? this.atoms.size;
-    this.atoms.set(key, atom);
-    return { k: 'atom', atom, negated };
+    return { k: 'atom', atom: getOrCompute(this.atoms, key, () => this.atoms.size), negated };
   }
 }

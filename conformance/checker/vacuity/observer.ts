@@ -1,6 +1,8 @@
 /** Looks for witnesses during a search. Each one is compiled when it is first needed, and is evaluated only until it is found. */
 import { objectAt } from '../common/cast.ts';
+import { getOrCompute } from '../common/memo.ts';
 import { analysisOf } from '../compile/analysis/analysis.ts';
+import { unchangedOf } from '../compile/analysis/forms.ts';
 import type { Program } from '../compile/program/program.ts';
 import { LayoutMismatch } from '../compile/runtime/layout.ts';
 import { attempt } from '../compile/runtime/tentative.ts';
@@ -16,7 +18,7 @@ const DROPPED = STATUSES.indexOf('dropped');
 
 /** A witness that has not been found yet. */
 interface Sought {
-  readonly n: number;
+  readonly index: number;
   readonly witness: Witness;
   /** The variables that it reads, and the variables of its subscript. */
   readonly variables: Int32Array;
@@ -47,12 +49,12 @@ export class Observer {
     this.optimizeAt = Heap.thresholdsOf(program.model.heap).witnessEvaluations;
     const analysis = analysisOf(program.model);
     this.changed = program.state.changed;
-    this.all = witnesses.map((witness, n): Sought => {
+    this.all = witnesses.map((witness, index): Sought => {
       const { absent, subscript } = witness;
-      if (analysis.shows(absent) || (subscript !== undefined && analysis.shows(subscript))) statuses[n] = DROPPED;
+      if (analysis.shows(absent) || (subscript !== undefined && analysis.shows(subscript))) statuses[index] = DROPPED;
       const variables = Int32Array.from(analysis.variables(absent));
       const subscripted = Int32Array.from(subscript === undefined ? [] : analysis.variables(subscript));
-      return { n, witness, variables, subscripted, isAbsent: undefined, evaluations: 0, stillAt: -1 };
+      return { index, witness, variables, subscripted, isAbsent: undefined, evaluations: 0, stillAt: -1 };
     });
     this.update();
     // The program skips a step to a known state if it cannot violate an action property, but such a step can be a witness.
@@ -77,21 +79,21 @@ export class Observer {
       const one = objectAt(due, i);
       // A witness that was absent in the predecessor is still absent if none of its variables has changed.
       if ((isInitial || this.changes(one.variables)) && (isExplored || !one.witness.isTemporal)) this.seek(one);
-      isAnyOver ||= !this.isMissing(one.n);
+      isAnyOver ||= !this.isMissing(one.index);
     }
     return isAnyOver;
   }
 
   private inStep(): boolean {
     const { steps } = this;
-    const { es: stamp } = this.program.state;
+    const { currentVersion: stamp } = this.program.state;
     let isAnyOver = false;
     for (let i = 0; i < steps.length; i++) {
       const one = objectAt(steps, i);
       // All steps from one state that change none of its variables give the same answer.
       const isStill = !this.changes(one.variables);
       if (!(isStill && one.stillAt === stamp) && this.changes(one.subscripted) && this.seek(one) && isStill) one.stillAt = stamp;
-      isAnyOver ||= !this.isMissing(one.n);
+      isAnyOver ||= !this.isMissing(one.index);
     }
     return isAnyOver;
   }
@@ -99,14 +101,16 @@ export class Observer {
   /** Selects the witnesses to evaluate. A witness waits until the witnesses that it implies have been found. */
   private update(): void {
     const { statuses } = this;
-    const missing = this.all.filter(({ n }) => this.isMissing(n));
+    const missing = this.all.filter(({ index }) => this.isMissing(index));
     const isNext = ({ witness: { implied } }: Sought): boolean => implied.every((outer) => statuses[outer] === FOUND);
     const at = (time: Time): readonly Sought[] => missing.filter((one) => one.witness.time === time && isNext(one));
-    [this.initial, this.states, this.steps] = [at('initial'), at('state'), at('step')];
+    this.initial = at('initial');
+    this.states = at('state');
+    this.steps = at('step');
   }
 
-  private isMissing(n: number): boolean {
-    return (this.statuses[n] as number) < FOUND;
+  private isMissing(index: number): boolean {
+    return (this.statuses[index] as number) < FOUND;
   }
 
   private changes(variables: Int32Array): boolean {
@@ -117,7 +121,7 @@ export class Observer {
 
   /** Evaluates a witness, and updates its status. @returns whether its formula `absent` is true */
   private seek(one: Sought): boolean {
-    const { n, witness } = one;
+    const { index, witness } = one;
     if (one.isAbsent === undefined || one.evaluations === this.optimizeAt) {
       const compiled = this.tried(() => this.compiled(witness, one.evaluations >= this.optimizeAt));
       one.isAbsent = compiled === NONE ? undefined : compiled;
@@ -126,7 +130,7 @@ export class Observer {
     const isAbsent = one.isAbsent === undefined ? NONE : this.tried(one.isAbsent);
     if (isAbsent === true) return true;
     const isStuttering = isAbsent === NONE ? NONE : this.tried(() => this.isStuttering(witness));
-    if (isStuttering !== true && this.isMissing(n)) this.statuses[n] = isStuttering === NONE ? DROPPED : FOUND;
+    if (isStuttering !== true && this.isMissing(index)) this.statuses[index] = isStuttering === NONE ? DROPPED : FOUND;
     return false;
   }
 
@@ -153,10 +157,7 @@ export class Observer {
 
   private isStuttering({ subscript }: Witness): boolean {
     if (subscript === undefined) return false;
-    const test =
-      this.stutters.get(subscript) ??
-      this.program.predicate({ k: 'prim', op: 'UNCHANGED', args: [subscript], loc: subscript.loc }, 'S', false);
-    this.stutters.set(subscript, test);
+    const test = getOrCompute(this.stutters, subscript, () => this.program.predicate(unchangedOf(subscript), 'S', false));
     return test();
   }
 }

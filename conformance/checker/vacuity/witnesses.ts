@@ -5,6 +5,7 @@
 
 import { decisiveVariables } from '../compile/actions/possible.ts';
 import type { Analysis } from '../compile/analysis/analysis.ts';
+import { prim, unchangedOf } from '../compile/analysis/forms.ts';
 import { someArgument } from '../compile/program/temporal-scope.ts';
 import { isStandardText } from '../modules/index.ts';
 import type { Named, OpSym, X, XOf } from '../semantics/ir.ts';
@@ -91,8 +92,7 @@ export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
   return finder;
 }
 
-const prim = (op: string, first: X, ...rest: readonly X[]): X => ({ k: 'prim', op, args: [first, ...rest], loc: first.loc });
-const not = (x: X): X => prim('~', x);
+const not = (x: X): X => prim('~', [x]);
 const never = ({ loc }: X): X => ({ k: 'bool', value: false, loc });
 
 class Finder implements Witnesses {
@@ -210,7 +210,7 @@ class Finder implements Witnesses {
   private boxAction({ action, sub }: XOf<'boxAction'>, at: Place): void {
     if (at.time !== 'step' || at.isNegated) return;
     const place = this.reached(at, sub);
-    const same = prim('UNCHANGED', sub);
+    const same = unchangedOf(sub);
     this.visit(action, this.guarded(inside(place, [this.add('subscript', sub, same, place)]), not(same)));
   }
 
@@ -218,7 +218,7 @@ class Finder implements Witnesses {
   private angleAction(x: XOf<'angleAction'>, at: Place): void {
     if (!at.isTemporal || at.isNegated || decisiveVariables(this.analysis, x.action)?.length !== 0) return;
     const frames = at.frames.filter(({ guard }) => guard === undefined);
-    this.add('disabled', x, prim('ENABLED', x), { ...at, frames, outer: [], implied: [] });
+    this.add('disabled', x, prim('ENABLED', [x]), { ...at, frames, outer: [], implied: [] });
   }
 
   /** Adds the witness of a premise. @returns the place of the conclusion */
@@ -247,7 +247,7 @@ class Finder implements Witnesses {
 
   private guarded(at: Place, condition: X): Place {
     const varies = someArgument(this.analysis, condition, at.scope, (y) => this.analysis.varies(y));
-    return { ...at, frames: [...at.frames, { wrap: (body) => prim('=>', condition, body), guard: varies ? 'varying' : 'constant' }] };
+    return { ...at, frames: [...at.frames, { wrap: (body) => prim('=>', [condition, body]), guard: varies ? 'varying' : 'constant' }] };
   }
 
   private branch(at: Place, condition: X): Place {

@@ -5,23 +5,24 @@
  */
 import { nth } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
-import type { OpSym, ParamSym, VarSym, X } from '../../semantics/ir.ts';
-import { bindElement, forEach, forEachBinding, memberOf } from '../collections/sets.ts';
+import type { Binder, OpSym, VarSym, X, XOf } from '../../semantics/ir.ts';
+import { changedOf, prim, unchangedOf } from '../analysis/forms.ts';
+import { bindElement, forEach, forEachBinding, memberOf, requireInDomain } from '../collections/sets.ts';
 import { bindLet, genEq } from '../expressions/expr.ts';
-import { passed, passingOf, receive } from '../expressions/recursive-definitions.ts';
-import { type Closure, type Code, type Ctx, type Env, lookup, type Mode } from '../generator/code.ts';
+import { passed, passingOf } from '../expressions/recursive-definitions.ts';
+import { assignedKey, type Closure, type Ctx, closureAt, id, konst, lookup, type Mode } from '../generator/code.ts';
 import { type Arms, armsOf, overArms, underGuard } from '../generator/flat.ts';
 import type { Gen } from '../generator/gen.ts';
 import { closureCall, definitionCall, isLargeCall, type LargeCall } from '../generator/large.ts';
 import { bindArgs, follow, functionBehind, refusePart, targetOf, variableOf } from '../generator/names.ts';
 import { isRecorded } from '../generator/state.ts';
-import { SKIP } from '../runtime/step-cache.ts';
-import { type CompileAction, overElements, overOutcomes } from './composition.ts';
+import { SKIP } from '../runtime/step-recorder.ts';
+import { type CompileAction, genComposition, nextValue } from './composition.ts';
 import { type ActionCounters, type Counter, isWholeGuard } from './guards.ts';
 import { LargeActions, onlyTests } from './large-actions.ts';
 import { branchesOrAssigns } from './possible.ts';
-import { actionsGiven, type Parts, Recursion } from './recursion.ts';
-import { before, Continuations, type Item, jump, later, type Rest } from './rest.ts';
+import { actionsGiven, Recursion } from './recursion.ts';
+import { Continuations, type Item, jump, later, type Rest } from './rest.ts';
 import { genStore, genStoreCode } from './store.ts';
 
 /** Compiles an action or an initial predicate to control flow. With `init` it assigns unprimed variables, and otherwise primed ones. */
@@ -47,8 +48,8 @@ export class ActionCompiler {
     options: { readonly counters?: ActionCounters | undefined; readonly steps?: boolean; readonly found?: string } = {},
   ) {
     this.g = g;
-    this.recursion = new Recursion(g);
-    this.continuations = new Continuations(g, (rest, ctx) => this.rest(rest, ctx));
+    this.recursion = new Recursion(g, this);
+    this.continuations = new Continuations(g, this);
     this.init = init;
     this.emit = emit;
     this.counters = options.counters;
@@ -58,7 +59,7 @@ export class ActionCompiler {
 
   /** Compiles `x` into the block of `ctx`. */
   compile(x: X, ctx: Ctx): void {
-    this.large = new LargeActions(this.g, ctx, (y, at, rest) => this.item(y, at, rest));
+    this.large = new LargeActions(this.g, ctx, this);
     if (x === this.counters?.root) this.counted(x, ctx, undefined);
     else this.item(x, ctx, undefined);
   }
@@ -70,7 +71,7 @@ export class ActionCompiler {
   }
 
   /** Compiles the remaining conjuncts. */
-  private rest(items: Rest, ctx: Ctx): void {
+  rest(items: Rest, ctx: Ctx): void {
     if (items === undefined) return this.emit(ctx);
     const { head, tail } = items;
     if (head.k === 'jump') return ctx.block.out.line(head.to(ctx));
@@ -81,28 +82,18 @@ export class ActionCompiler {
     const at: Ctx = { ...ctx, env: head.env, path: head.path };
     if (ctx.assigned.size < this.g.layout.shapes.length) return this.item(head.x, at, tail);
     // Conjuncts are counted one by one.
-    if (this.counters !== undefined && head.x.k === 'prim' && head.x.op === '/\\')
-      return this.rest(
-        before(
-          head.x.args.map((y) => later(y, at)),
-          tail,
-        ),
-        ctx,
-      );
+    if (this.counters !== undefined && head.x.k === 'prim' && head.x.op === '/\\') return this.rest(later(head.x.args, at, tail), ctx);
     this.predicate(head.x, at, tail);
   }
 
   /** Emits the remaining conjuncts under a condition. */
   private test(js: string, ctx: Ctx, rest: Rest, counter?: Counter): void {
-    const { out } = ctx.block;
-    if (counter !== undefined && js === 'true') out.line(counter.yes);
+    if (counter !== undefined && js === 'true') ctx.block.out.line(counter.yes);
     if (js === 'true') return this.rest(rest, ctx);
     if (counter !== undefined) return counter.test(this.g, js, ctx, (c) => this.rest(rest, c));
     if (js === 'false') return this.unreached(ctx, (c) => this.rest(rest, c));
     if (this.counters === undefined) return underGuard(this.g, js, ctx, (c) => this.rest(rest, c));
-    const then = this.g.branch(ctx);
-    this.rest(rest, then);
-    out.enclose(`if (${js}) {`, then);
+    this.rest(rest, this.g.openBranch(ctx, `if (${js}) {`));
   }
 
   /** Compiles unreachable code and discards it, so that coverage lists its guards too. */
@@ -123,11 +114,11 @@ export class ActionCompiler {
     ctx.block.out.line(`let ${t} = false;`);
     const line: Item = { k: 'line', text: `if (!${t}) { ${t} = true; ${counter.yes} }` };
     const go = this.continuations.shared(rest, ctx);
-    this.item(x, counters.within(ctx), before([line], go));
+    this.item(x, counters.within(ctx), { head: line, tail: go });
     counter.after(this.g, t, ctx, (c) => this.rest(go, c));
   }
 
-  private item(x: X, ctx: Ctx, rest: Rest): void {
+  item(x: X, ctx: Ctx, rest: Rest): void {
     const { counters } = this;
     if (counters !== undefined && isWholeGuard(this.g.analysis, x, ctx)) return this.whole(x, ctx, rest, counters);
     switch (x.k) {
@@ -136,34 +127,25 @@ export class ActionCompiler {
       case 'call':
         return this.call(x, ctx, rest);
       case 'ref': {
-        const found = x.sym.k === 'param' ? lookup(ctx.env, x.sym) : undefined;
-        if (found?.binding.k === 'closure') return this.closure(x, found.binding, ctx, ctx, rest);
-        return this.predicate(x, ctx, rest);
+        const given = closureAt(ctx.env, x.sym);
+        return given === undefined ? this.predicate(x, ctx, rest) : this.closure(x, given, ctx, ctx, rest);
       }
       case 'if':
-      case 'case':
-        return this.cases(
-          x.k === 'if' ? armsOf(x, counters === undefined ? Infinity : 1) : x,
-          0,
-          ctx,
-          this.continuations.shared(rest, ctx),
-          x.loc,
-        );
+      case 'case': {
+        const arms = x.k === 'if' ? armsOf(x, counters === undefined ? Infinity : 1) : x;
+        return this.cases(arms, 0, ctx, this.continuations.shared(rest, ctx), x.loc);
+      }
       case 'let':
         return this.item(x.body, bindLet(this.g, x, ctx), rest);
       case 'quant':
         return x.q === 'E' ? this.exists(x, ctx, rest) : this.forall(x, ctx, rest);
       case 'boxAction': {
         const go = this.continuations.shared(rest, ctx);
-        this.inBlock(ctx, (c) => this.item(x.action, c, go));
-        return this.inBlock(ctx, (c) => this.unchanged(x.sub, c, go));
+        this.item(x.action, this.block(ctx), go);
+        return this.unchanged(x.sub, this.block(ctx), go);
       }
-      case 'angleAction': {
-        const same: X = { k: 'prim', op: 'UNCHANGED', args: [x.sub], loc: x.loc };
-        const changed: X = { k: 'prim', op: '~', args: [same], loc: x.loc };
-        const within = counters?.within(ctx) ?? ctx;
-        return this.item(x.action, ctx, before([later(changed, within)], rest));
-      }
+      case 'angleAction':
+        return this.item(x.action, ctx, later([changedOf(x.sub, x.loc)], counters?.within(ctx) ?? ctx, rest));
       case 'fcnApply':
         return this.application(x, ctx, rest);
       default:
@@ -175,10 +157,9 @@ export class ActionCompiler {
     this.test(this.g.bool(x, ctx), ctx, rest, this.counters?.of(x, ctx, 'guard'));
   }
 
-  private inBlock(ctx: Ctx, f: (ctx: Ctx) => void): void {
-    const inner = this.g.branch(ctx);
-    f(inner);
-    ctx.block.out.enclose(this.found === undefined ? '{' : `if (!${this.found}) {`, inner);
+  /** Opens the block of one way to satisfy the action. */
+  private block(ctx: Ctx): Ctx {
+    return this.g.openBranch(ctx, this.found === undefined ? '{' : `if (!${this.found}) {`);
   }
 
   /** Whether the step cache may record parts separately. It must not within a counted guard, which a skipped part would make false. */
@@ -186,21 +167,18 @@ export class ActionCompiler {
     return this.steps && isRecorded(this.g, ctx) && ctx.path?.whole !== true;
   }
 
-  /** A disjunct, or the body of `\E`. The cache of steps may record a large one apart from the others. */
-  private alternative(x: X, ctx: Ctx, f: (ctx: Ctx) => void): void {
+  /** Opens a disjunct, or the body of `\E`. The cache of steps may record a large one apart from the others. */
+  private alternative(x: X, ctx: Ctx): Ctx {
     const { g } = this;
     const isLarge = this.hasParts(ctx) && g.weights.of(x) >= g.thresholds.splitAlternative && g.analysis.hasPrime(x);
-    if (!isLarge) return f(ctx);
+    if (!isLarge) return ctx;
     const part = g.tmpJs(ctx, `W.alternative(${g.cache?.site()})`);
-    const inner = g.branch(ctx);
-    f(inner);
-    ctx.block.out.parts.push(`if (${part} !== ${SKIP}) {`, inner.block.out, `}\nif (${part} === 0) W.leave();`);
+    return g.openBranch(ctx, `if (${part} !== ${SKIP}) {`, `}\nif (${part} === 0) W.leave();`);
   }
 
-  /** Emits the body of a loop over a set. */
-  private once(ctx: Ctx, f: (ctx: Ctx) => void): void {
-    if (this.found === undefined) f(ctx);
-    else this.inBlock(ctx, f);
+  /** Opens the body of a loop over a set. */
+  private round(ctx: Ctx): Ctx {
+    return this.found === undefined ? ctx : this.block(ctx);
   }
 
   private fork(cond: string, ctx: Ctx, then: (ctx: Ctx) => void, otherwise: (ctx: Ctx) => void, counter?: Counter): void {
@@ -210,19 +188,8 @@ export class ActionCompiler {
       taken(ctx);
       return this.unreached(ctx, other);
     }
-    const yes = this.g.branch(ctx);
-    const no = this.g.branch(ctx);
-    if (counter !== undefined) {
-      yes.block.out.line(counter.yes);
-      no.block.out.line(counter.no);
-    }
-    then(yes);
-    otherwise(no);
-    ctx.block.out.line(`if (${cond}) {`);
-    ctx.block.out.parts.push(yes.block.out);
-    ctx.block.out.line('} else {');
-    ctx.block.out.parts.push(no.block.out);
-    ctx.block.out.line('}');
+    then(this.g.openBranch(ctx, `if (${cond}) {${counter?.yes ?? ''}`));
+    otherwise(this.g.openBranch(ctx, `else {${counter?.no ?? ''}`));
   }
 
   private cases(x: Arms, from: number, ctx: Ctx, rest: Rest, loc: Loc): void {
@@ -242,22 +209,15 @@ export class ActionCompiler {
     );
   }
 
-  private primitive(x: X & { k: 'prim' }, ctx: Ctx, rest: Rest): void {
+  private primitive(x: XOf<'prim'>, ctx: Ctx, rest: Rest): void {
     const [a, b] = x.args;
     if (a === undefined) return this.predicate(x, ctx, rest);
     switch (x.op) {
       case '/\\':
-        return this.item(
-          a,
-          ctx,
-          before(
-            x.args.slice(1).map((y) => later(y, ctx)),
-            rest,
-          ),
-        );
+        return this.item(a, ctx, later(x.args.slice(1), ctx, rest));
       case '\\/': {
         const go = x.args.length > 1 ? this.continuations.shared(rest, ctx) : rest;
-        for (const y of x.args) this.inBlock(ctx, (c) => this.alternative(y, c, (at) => this.counted(y, at, go)));
+        for (const y of x.args) this.counted(y, this.alternative(y, this.block(ctx)), go);
         return;
       }
       case '=>': {
@@ -271,18 +231,13 @@ export class ActionCompiler {
           this.counters?.of(a, ctx, 'branch'),
         );
       }
-      case '=': {
-        const v = targetOf(this.g, this.init, a, ctx);
-        if (v !== undefined && b !== undefined && !ctx.assigned.has(v.index)) return this.assign(v, b, ctx, rest);
-        refusePart(this.g, this.init, a, ctx);
-        break;
-      }
+      case '=':
       case '\\in':
       case '\\subseteq': {
         const v = targetOf(this.g, this.init, a, ctx);
         if (v !== undefined && b !== undefined && !ctx.assigned.has(v.index)) {
-          const set: X = x.op === '\\in' ? b : { k: 'prim', op: 'SUBSET', args: [b], loc: b.loc };
-          return this.choose(v, set, ctx, rest);
+          if (x.op === '=') return this.assign(v, b, ctx, rest);
+          return this.choose(v, x.op === '\\in' ? b : prim('SUBSET', [b]), ctx, rest);
         }
         refusePart(this.g, this.init, a, ctx);
         break;
@@ -300,15 +255,21 @@ export class ActionCompiler {
   }
 
   /** Compiles `A \cdot B`. Each outcome assigns the unassigned variables, and is compared with the assigned ones. */
-  private composed(x: X & { k: 'prim' }, ctx: Ctx, rest: Rest): void {
-    overOutcomes(this.g, x, ctx, { compile: compileAction, counts: this.steps }, (values, test, inner) => {
-      let at = inner;
-      for (const [v, value] of values) {
-        genStoreCode(this.g, v, value, at);
+  private composed(x: XOf<'prim'>, ctx: Ctx, rest: Rest): void {
+    const { g } = this;
+    const { js, fixes } = genComposition(g, x, ctx, compileAction);
+    if (this.steps) ctx.block.out.line(`W.passed(${js}.between);`);
+    const outcome = g.name('u');
+    let at = g.openLoop(ctx, `for (const ${outcome} of ${js}.found) {`);
+    const tests: string[] = [];
+    for (const [i, v] of fixes.entries()) {
+      if (ctx.assigned.has(v.index)) tests.push(`${outcome}[${i}] === ${nextValue(g, v, at)}`);
+      else {
+        genStoreCode(g, v, id(`${outcome}[${i}]`), at);
         at = this.with(at, v, 'T');
       }
-      this.test(test, at, rest);
-    });
+    }
+    this.test(tests.join(' && ') || 'true', at, rest);
   }
 
   private with(ctx: Ctx, v: VarSym, where: Mode): Ctx {
@@ -326,10 +287,9 @@ export class ActionCompiler {
     // There may be millions of initial states. V8 optimizes a function that is called often sooner than a loop that is entered once.
     const go = this.init ? this.continuations.shared(rest, ctx) : rest;
     forEach(this.g, set, ctx, (element, each) => {
-      this.once(each, (inner) => {
-        genStoreCode(this.g, v, element, inner);
-        this.rest(go, this.with(inner, v, 'T'));
-      });
+      const inner = this.round(each);
+      genStoreCode(this.g, v, element, inner);
+      this.rest(go, this.with(inner, v, 'T'));
     });
   }
 
@@ -337,14 +297,8 @@ export class ActionCompiler {
     if (x.k === 'tuple') {
       const [first, ...more] = x.items;
       if (first === undefined) return this.rest(rest, ctx);
-      return this.unchanged(
-        first,
-        ctx,
-        before(
-          more.map((y) => later({ k: 'prim', op: 'UNCHANGED', args: [y], loc: y.loc }, ctx)),
-          rest,
-        ),
-      );
+      const others = more.map((y) => unchangedOf(y));
+      return this.unchanged(first, ctx, later(others, ctx, rest));
     }
     if (x.k === 'ref' && x.sym.k === 'var') {
       if (!ctx.assigned.has(x.sym.index)) return this.rest(rest, this.with(ctx, x.sym, 'S'));
@@ -353,10 +307,10 @@ export class ActionCompiler {
     const next = follow(this.g, x, ctx);
     if (next !== undefined) return this.unchanged(next.x, next.ctx, rest);
     refusePart(this.g, true, x, ctx);
-    this.predicate({ k: 'prim', op: 'UNCHANGED', args: [x], loc: x.loc }, ctx, rest);
+    this.predicate(unchangedOf(x, x.loc), ctx, rest);
   }
 
-  private call(x: X & { k: 'call' }, from: Ctx, rest: Rest): void {
+  private call(x: XOf<'call'>, from: Ctx, rest: Rest): void {
     const { g } = this;
     const ctx = this.counters?.called(x, from) ?? from;
     const { op } = x;
@@ -396,12 +350,11 @@ export class ActionCompiler {
 
   /** Compiles a repeated use of a large definition as a function call. */
   private repeated(call: LargeCall, ctx: Ctx, rest: Rest): void {
-    const go = this.continuations.shared(rest, ctx);
-    this.large?.call(call, ctx, (after) => this.rest(go, after));
+    this.large?.call(call, ctx, this.continuations.shared(rest, ctx));
   }
 
   /** A RECURSIVE operator as a conjunct: TLC follows its definition, so each of its disjuncts leads to a state of its own. */
-  private recursive(op: OpSym, x: X & { k: 'call' }, ctx: Ctx, rest: Rest): void {
+  private recursive(op: OpSym, x: XOf<'call'>, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const { body } = op;
     const local = op.captures ? lookup(ctx.env, op) : undefined;
@@ -410,64 +363,32 @@ export class ActionCompiler {
     const all = passingOf(g, op, x.args, ctx.env, ctx);
     const pick = <T>(items: readonly T[]): readonly T[] => values.map((i) => nth(items, i));
     const args = passed(g, pick(x.args), pick(all), ctx).map((js) => g.tmpJs(ctx, js));
-    this.followed(op, { body, params: pick(op.params), passing: pick(all), args, env, given }, ctx, rest);
+    this.recursion.call({ op, body, params: pick(op.params), passing: pick(all), args, env, given }, ctx, rest);
   }
 
   /** A function application as a conjunct, `f[e]` or `[x \in S |-> P][e]`. TLC follows the function's body too. */
-  private application(x: X & { k: 'fcnApply' }, ctx: Ctx, rest: Rest): void {
+  private application(x: XOf<'fcnApply'>, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const found = functionBehind(g, x.fn, ctx);
-    if (found === undefined) return this.predicate(x, ctx, rest);
-    const { fn, bound, sym, env } = found;
+    const bound = found?.fn.bounds.length === 1 ? found.fn.bounds[0] : undefined;
+    if (found === undefined || bound === undefined || bound.tuple) return this.predicate(x, ctx, rest);
+    const { fn, env } = found;
     const { self } = fn;
     const isRecursive = self !== undefined && g.analysis.isSelfRecursive(self);
     if (!branchesOrAssigns(g, fn.body, { ...ctx, env })) return this.predicate(x, ctx, rest);
     const argument = g.tmp(ctx, { js: g.id(x.arg, ctx), rep: 'id' });
-    const test = memberOf(g, argument, bound.set, { ...ctx, env });
-    if (test.js !== 'true') ctx.block.out.line(`if (!${test.js}) outside(${argument.js}, ${g.loc(x.loc)});`);
-    if (isRecursive) this.followed(self, { body: fn.body, params: bound.syms, passing: ['value'], args: [argument.js], env }, ctx, rest);
-    else this.item(fn.body, g.bind({ ...ctx, env }, sym, argument), rest);
+    requireInDomain(g, memberOf(g, argument, bound.set, { ...ctx, env }), argument, x.loc, ctx);
+    if (!isRecursive) return this.item(fn.body, bindElement(g, bound, argument, { ...ctx, env }), rest);
+    this.recursion.call({ op: self, body: fn.body, params: bound.syms, passing: ['value'], args: [argument.js], env }, ctx, rest);
   }
 
-  /** Compiles a recursive definition to a function that continues with `rest` for each way to satisfy its body. */
-  private followed(
-    op: OpSym,
-    {
-      body,
-      params,
-      passing,
-      args,
-      env,
-      given,
-    }: Pick<Parts, 'args' | 'given' | 'passing'> & {
-      readonly body: X;
-      readonly params: readonly ParamSym[];
-      readonly env: Env | undefined;
-    },
-    ctx: Ctx,
-    rest: Rest,
-  ): void {
-    this.recursion.call(op, ctx, {
-      args,
-      given,
-      passing,
-      env,
-      body: (inner, end) => {
-        const received = receive(this.g, params, passing, env);
-        this.item(body, { ...inner, env: received.env }, jump(end));
-        return received.names;
-      },
-      then: (after) => this.rest(rest, after),
-    });
-  }
-
-  private exists(x: X & { k: 'quant' }, ctx: Ctx, rest: Rest): void {
+  private exists(x: XOf<'quant'>, ctx: Ctx, rest: Rest): void {
     let reached = false;
     const isOfConstants = x.bounds.every(({ set }) => this.g.analysis.isStable(set));
     const each = (inner: Ctx): void => {
       reached = true;
-      const item = (one: Ctx): void => this.item(x.body, one, rest);
-      this.once(inner, (one) => (isOfConstants ? this.alternative(x.body, one, item) : item(one)));
+      const round = this.round(inner);
+      this.item(x.body, isOfConstants ? this.alternative(x.body, round) : round, rest);
     };
     // Guard coverage must see every element.
     const formula = this.counters === undefined ? x.body : undefined;
@@ -476,19 +397,13 @@ export class ActionCompiler {
   }
 
   /** A quantifier over a set that is known to be empty. */
-  private empty(x: X & { k: 'quant' }, ctx: Ctx, rest: Rest): void {
-    const syms = x.bounds.flatMap((b) => b.syms);
-    this.unreached(ctx, (c) =>
-      this.item(
-        x.body,
-        syms.reduce((at, sym) => this.g.bind(at, sym, { js: '0', rep: 'id' }), c),
-        rest,
-      ),
-    );
+  private empty(x: XOf<'quant'>, ctx: Ctx, rest: Rest): void {
+    const bound = x.bounds.flatMap((b) => b.syms).reduce((at, sym) => this.g.bind(at, sym, id('0')), ctx);
+    this.unreached(bound, (c) => this.item(x.body, c, rest));
   }
 
   /** `\A x \in S : P` as a conjunct: P for each element in turn, so that P may branch or assign. */
-  private forall(x: X & { k: 'quant' }, ctx: Ctx, rest: Rest): void {
+  private forall(x: XOf<'quant'>, ctx: Ctx, rest: Rest): void {
     if (!branchesOrAssigns(this.g, x.body, ctx)) return this.predicate(x, ctx, rest);
     const [first, ...more] = x.bounds;
     if (first === undefined) return this.item(x.body, ctx, rest);
@@ -496,19 +411,38 @@ export class ActionCompiler {
     const known = this.g.constantOf(first.set);
     if (known !== undefined && this.g.heap.isEnumerable(known)) {
       const set = this.g.heap.norm(known);
-      const n = this.g.heap.size(set);
-      const items = Array.from({ length: n }, (_, i): Item => {
-        const key = this.g.heap.elem(set, i);
-        const element: Code = { js: String(key), rep: 'id', konst: key, pos: { set, js: String(i) } };
-        return later(body, bindElement(this.g, first, element, ctx));
-      });
-      if (n === 0) this.empty(x, ctx, undefined);
-      return this.rest(before(items, rest), ctx);
+      const rounds = this.g.heap
+        .parts(set)
+        .map((key, i) => bindElement(this.g, first, { ...konst(key), pos: { set, js: String(i) } }, ctx));
+      if (rounds.length === 0) this.empty(x, ctx, undefined);
+      const all = rounds.reduceRight((tail, round) => later([body], round, tail), rest);
+      return this.rest(all, ctx);
     }
     // The set cannot be enumerated, so this code raises the error at run time.
     if (known !== undefined) return ctx.block.out.line(`${this.g.at(first.set.loc, `H.cursor(${known})`)};`);
-    const each = (inner: Ctx, next: (at: Ctx) => string): void => this.item(body, inner, jump(next));
-    overElements(this.g, first, ctx, (at) => this.rest(rest, at), each);
+    this.overElements(first, body, ctx, rest);
+  }
+
+  /**
+   * Emits recursive functions that iterate over a set, so that every way to satisfy the body for one element continues with the next element.
+   * There is one function for each set of assigned variables.
+   */
+  private overElements(bound: Binder, body: X, ctx: Ctx, rest: Rest): void {
+    const { g } = this;
+    const set = g.tmpJs(ctx, `SET(${g.any(bound.set, ctx)}, ${g.loc(bound.set.loc)})`);
+    const i = g.name('i');
+    const out = ctx.block.out.nested();
+    const next = jump((at) => `${from(at)}(${i} + 1);`);
+    const from = ({ assigned }: Ctx): string =>
+      g.declareOnce(`all ${set}/${assignedKey({ assigned })}`, 'k', (name) => {
+        const after = g.loop({ ...ctx, assigned });
+        this.rest(rest, after);
+        const inner = g.loop({ ...ctx, assigned });
+        this.item(body, bindElement(g, bound, g.tmp(inner, id(`H.elem(${set}, ${i})`)), inner), next);
+        out.enclose(`const ${name} = (${i}) => {\nif (${i} === H.size(${set})) {`, after, 'return;\n}');
+        out.parts.push(inner.block.out, '};');
+      });
+    ctx.block.out.line(`${from(ctx)}(0);`);
   }
 }
 

@@ -2,13 +2,12 @@
  * Action composition: `A \cdot B` takes a step of A and then a step of B. Both actions get their own buffers, so the intermediate state never enters the main
  * program. The result is the values that B assigns.
  */
-import { linked } from '../../common/cast.ts';
+
+import type { Loc } from '../../common/errors.ts';
 import {
   type Arg,
-  type Binder,
   bodyOf,
   calledBy,
-  forEachChild,
   type ParamSym,
   type VarSym,
   withArguments,
@@ -16,41 +15,26 @@ import {
   type X,
   type XOf,
 } from '../../semantics/ir.ts';
+import { someChild } from '../analysis/forms.ts';
 import { GrowingMap } from '../analysis/growing-map.ts';
-import { bindElement } from '../collections/sets.ts';
 import { primed } from '../generator/arguments.ts';
-import { assignedKey, type Code, type Ctx, type Env, hasTwoStates, lookup, type Mode, Out } from '../generator/code.ts';
+import { type At, type Code, type Ctx, type Env, hasTwoStates, lookup, type Mode } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
-import { type Passed, parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from '../generator/names.ts';
-import { link } from '../generator/runtime.ts';
+import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from '../generator/names.ts';
 import { readVariable } from '../generator/state.ts';
-import { copyCode, stateCode } from './state-code.ts';
-
-/** The number of intermediate states, and the values that B assigns in each composed step. */
-interface Outcome {
-  readonly between: number;
-  readonly found: readonly (readonly number[])[];
-}
+import { copyCode, linkSeparately, type Separate, stateCode } from './state-code.ts';
 
 /** Compiles an action into the block of `ctx` (see actions.ts). `emit` is called wherever a step is complete. */
 export type CompileAction = (g: Gen, action: X, ctx: Ctx, emit: (ctx: Ctx) => void) => void;
 
-type Load = (row: Int32Array, offset: number, fpA: number, fpB: number) => number;
+/** One of the two actions, as a program of its own. It calls `each` with the result of every step. */
+type Half<Result> = Separate<[each: (result: Result) => void, ...parameters: readonly number[]], void>;
 
-/** One of the two actions, as a program of its own. */
-interface Half {
-  readonly load: Load;
-  /** Calls `each` for every step, with the row of the next state (A) or the assigned values (B). */
-  readonly run: (each: (x: never) => void, ...parameters: readonly number[]) => void;
-}
-
-/** Emits code that computes a composition's outcome in the current state. `fixes` lists the variables that B assigns. */
-function genComposition(
-  g: Gen,
-  x: XOf<'prim'>,
-  from: Ctx,
-  compile: CompileAction,
-): { readonly js: string; readonly fixes: readonly VarSym[] } {
+/**
+ * Emits code that computes a composition's outcome in the current state: the number of states `between`, and the values `found` in each
+ * composed step. `fixes` lists the variables that B assigns.
+ */
+export function genComposition(g: Gen, x: XOf<'prim'>, from: Ctx, compile: CompileAction): { js: string; fixes: readonly VarSym[] } {
   const [before, after] = x.args;
   if (before === undefined || after === undefined || (from.mode === 'T' && !from.frozen))
     throw g.unsupported('Action composition of a state that is not complete', x.loc);
@@ -60,152 +44,58 @@ function genComposition(
   const { symbols, values } = passedSymbols(g, { ...x, args: [a, b] }, ctx, 'Action composition');
   // As in TLC, the first step does not change variables that are already assigned.
   const fixed = ctx.frozen ? [] : ctx.assigned.keys().sort((v, w) => v - w);
-  // Other conjuncts assign the variables that neither action mentions.
-  const about = g.analysis.variables(b);
-  const first = firstHalf(g, a, symbols, fixed, (v) => !about.includes(v), compile);
-  const { half: second, fixes } = secondHalf(g, b, symbols, compile);
-  let row = new Int32Array(64);
-  const outcome = (size: number, store: (row: Int32Array, offset: number) => void, ...parameters: readonly number[]): Outcome => {
-    if (size > row.length) row = new Int32Array(size * 2);
-    store(row, 0);
-    first.load(row, 0, 0, 0);
-    let between = 0;
-    const found: (readonly number[])[] = [];
-    first.run(
-      (t: Int32Array) => {
-        between += 1;
-        second.load(t, 0, 0, 0);
-        second.run((u: readonly number[]) => void found.push(u), ...parameters);
-      },
-      ...parameters,
-    );
-    return { between, found };
+  const { variables } = g.model.module;
+  const half = <Result>(action: X, kept: readonly number[], emit: (inner: Gen, at: Ctx) => void): Half<Result> => {
+    const inner = g.fork();
+    stateCode(inner);
+    const assigned = GrowingMap.of(kept.map((v): readonly [number, Mode] => [v, 'S']));
+    const root = { ...inner.root('S', false, assigned), env: parameterEnv(symbols) };
+    compile(inner, action, root, (at) => emit(inner, at));
+    return linkSeparately(inner, ['each', ...symbols.map((_, i) => `p${i}`)], String(root.block.out));
   };
-  const { mode } = ctx;
-  const js = g.tmpJs(
-    ctx,
-    g.at(x.loc, `${g.ref('O', outcome)}(${[`Z.length('${mode}')`, `(r, o) => Z.store('${mode}', r, o)`, ...values].join(', ')})`),
-  );
-  return { js, fixes };
-}
-
-function firstHalf(
-  g: Gen,
-  action: X,
-  symbols: Passed['symbols'],
-  fixed: readonly number[],
-  isFree: (variable: number) => boolean,
-  compile: CompileAction,
-): Half {
-  const inner = g.fork();
-  const { variables } = inner.model.module;
-  stateCode(inner);
-  const assigned = GrowingMap.of(fixed.map((v): readonly [number, Mode] => [v, 'S']));
-  const ctx = { ...inner.root('S', false, assigned), env: parameterEnv(symbols) };
-  compile(inner, action, ctx, (at) => {
-    const missing = variables.filter((v) => !at.assigned.has(v.index) && !isFree(v.index));
-    if (missing.length > 0) {
-      const names = missing.map((v) => v.name).join(', ');
-      inner.fail(at, `The first action of a composition does not specify the next value of ${names}`, action.loc);
-      return;
-    }
-    const { out } = at.block;
-    for (const v of variables) if (at.assigned.get(v.index) !== 'T') out.line(copyCode(inner, v.index));
-    out.line("const r = new Int32Array(Z.length('T')); Z.store('T', r, 0); each(r);");
-  });
-  return half(inner, ctx, symbols.length);
-}
-
-function secondHalf(g: Gen, action: X, symbols: Passed['symbols'], compile: CompileAction): { half: Half; fixes: readonly VarSym[] } {
-  const inner = g.fork();
-  const { variables } = inner.model.module;
-  stateCode(inner);
-  const ctx = { ...inner.root('S', false), env: parameterEnv(symbols) };
+  // Other conjuncts assign the variables that neither action mentions.
+  const needed = g.analysis.variables(b);
+  const first = half<Int32Array>(a, fixed, (inner, at) => emitRow(inner, needed, a.loc, at));
   let fixes: readonly VarSym[] | undefined;
-  compile(inner, action, ctx, (at) => {
+  const second = half<readonly number[]>(b, [], (inner, at) => {
     const here = variables.filter((v) => at.assigned.has(v.index));
     fixes ??= here;
     if (here.length !== fixes.length || here.some((v) => !fixes?.includes(v)))
-      throw g.unsupported('Action composition whose second action fixes now these variables, now those', action.loc);
-    const values = here.map((v) => inner.toId(readVariable(inner, v, { ...at, mode: 'T' }, v.loc)));
-    at.block.out.line(`each([${values.join(', ')}]);`);
+      throw g.unsupported('Action composition whose second action fixes now these variables, now those', b.loc);
+    at.block.out.line(`each([${here.map((v) => nextValue(inner, v, at)).join(', ')}]);`);
   });
-  return { half: half(inner, ctx, symbols.length), fixes: fixes ?? [] };
+  const outcome = g.ref('O', (row: Int32Array, ...parameters: readonly number[]) => {
+    let between = 0;
+    const found: (readonly number[])[] = [];
+    const goOn = (middle: Int32Array): void => {
+      between += 1;
+      second(middle, (assigned) => found.push(assigned), ...parameters);
+    };
+    first(row, goOn, ...parameters);
+    return { between, found };
+  });
+  return { js: g.tmpJs(ctx, g.at(x.loc, `${outcome}(${[`Z.row('${ctx.mode}')`, ...values].join(', ')})`)), fixes: fixes ?? [] };
 }
 
-function half(g: Gen, ctx: Ctx, parameters: number): Half {
-  const names = ['each', ...Array.from({ length: parameters }, (_, i) => `p${i}`)];
-  const body = `return { load: (r, o, a, b) => Z.load(r, o, a, b), run: (${names.join(', ')}) => {\n${ctx.block.out}\n} };`;
-  return linked<() => Half>(link(g, body, () => {}).run)();
+/** Completes the intermediate state, and passes its row on. */
+function emitRow(g: Gen, needed: readonly number[], loc: Loc, ctx: Ctx): void {
+  const { variables } = g.model.module;
+  const missing = variables.filter((v) => !ctx.assigned.has(v.index) && needed.includes(v.index)).map((v) => v.name);
+  if (missing.length > 0) g.fail(ctx, `The first action of a composition does not specify the next value of ${missing.join(', ')}`, loc);
+  for (const v of variables) if (ctx.assigned.get(v.index) !== 'T') ctx.block.out.line(copyCode(g, v.index));
+  ctx.block.out.line("each(Z.row('T'));");
+}
+
+export function nextValue(g: Gen, v: VarSym, ctx: Ctx): string {
+  return readVariable(g, v, { ...ctx, mode: 'T' }, v.loc).js;
 }
 
 /** Compiles `A \cdot B` as a predicate, for a step whose two states are both known. */
-export function genComposed(g: Gen, x: XOf<'prim'>, ctx: Ctx, compile: CompileAction): { readonly js: string; readonly rep: 'bool' } {
+export function genComposed(g: Gen, x: XOf<'prim'>, ctx: Ctx, compile: CompileAction): Code {
   const { js, fixes } = genComposition(g, x, ctx, compile);
-  const values = fixes.map((v) => g.tmpJs(ctx, g.toId(readVariable(g, v, { ...ctx, mode: 'T' }, v.loc))));
+  const values = fixes.map((v) => g.tmpJs(ctx, nextValue(g, v, ctx)));
   const same = values.map((v, i) => `u[${i}] === ${v}`).join(' && ') || 'true';
   return { js: `${js}.found.some((u) => ${same})`, rep: 'bool' };
-}
-
-/**
- * Emits a loop over the outcomes of `A \cdot B`. `each` emits the body: it gets the values of the unassigned variables, and a test that the
- * assigned ones match. `counts` says whether the intermediate states count as generated.
- */
-export function overOutcomes(
-  g: Gen,
-  x: XOf<'prim'>,
-  ctx: Ctx,
-  { compile, counts }: { readonly compile: CompileAction; readonly counts: boolean },
-  each: (values: readonly (readonly [VarSym, Code])[], test: string, inner: Ctx) => void,
-): void {
-  const { js, fixes } = genComposition(g, x, ctx, compile);
-  if (counts) ctx.block.out.line(`W.passed(${js}.between);`);
-  const u = g.name('u');
-  const inner = g.loop(ctx);
-  const values = fixes.map((v, i): readonly [VarSym, Code] => [v, { js: `${u}[${i}]`, rep: 'id' }]);
-  const known = values.filter(([v]) => ctx.assigned.has(v.index));
-  const tests = known.map(([v, { js: given }]) => `${given} === ${g.toId(readVariable(g, v, { ...inner, mode: 'T' }, x.loc))}`);
-  each(
-    values.filter((entry) => !known.includes(entry)),
-    tests.join(' && ') || 'true',
-    inner,
-  );
-  ctx.block.out.enclose(`for (const ${u} of ${js}.found) {`, inner);
-}
-
-/**
- * Emits recursive functions that iterate over a set, so that every way to satisfy the body for one element continues with the next element.
- * There is one function for each set of assigned variables. `each` emits the body and gets the continuing call from `next`; `done` emits
- * the code after the last element.
- */
-export function overElements(
-  g: Gen,
-  bound: Binder,
-  ctx: Ctx,
-  done: (ctx: Ctx) => void,
-  each: (inner: Ctx, next: (at: Ctx) => string) => void,
-): void {
-  const [s, i, functions, out] = [g.name('s'), g.name('i'), new Map<string, string>(), new Out()];
-  const from = ({ assigned }: Ctx): string => {
-    const key = assignedKey({ ...ctx, assigned });
-    const known = functions.get(key);
-    if (known !== undefined) return known;
-    const name = g.name('k');
-    functions.set(key, name);
-    const after = g.loop({ ...ctx, assigned });
-    done(after);
-    const inner = g.loop({ ...ctx, assigned });
-    const element = g.tmp(inner, { js: `H.elem(${s}, ${i})`, rep: 'id' });
-    each(bindElement(g, bound, element, inner), (at) => `${from(at)}(${i} + 1);`);
-    out.enclose(`const ${name} = (${i}) => {\nif (${i} === H.size(${s})) {`, after, 'return;\n}');
-    out.parts.push(inner.block.out);
-    out.line('};');
-    return name;
-  };
-  ctx.block.out.line(`const ${s} = SET(${g.any(bound.set, ctx)}, ${g.loc(bound.set.loc)});`);
-  const first = from(ctx);
-  ctx.block.out.parts.push(out);
-  ctx.block.out.line(`${first}(0);`);
 }
 
 /**
@@ -215,14 +105,8 @@ export function overElements(
 
 export const WITHIN_ITSELF = 'ENABLED, or a composition, of an action within another use of its own definition';
 
-/** An action with the context that binds its free names. */
-export interface Enclosed {
-  readonly x: X;
-  readonly ctx: Ctx;
-}
-
 /** Wraps an action in the definitions and arguments that it needs. With `everywhere`, that includes the ones that are not read in the next state. */
-export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): Enclosed {
+export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): At {
   let { env } = ctx;
   const keep = (sym: ParamSym, from: Env | undefined): void => {
     const found = lookup(from, sym);
@@ -266,9 +150,5 @@ function isReadNext(g: Gen, x: X, sym: ParamSym): boolean {
   if (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED')) return true;
   if ((x.k === 'boxAction' || x.k === 'angleAction') && g.analysis.mentions(x.sub, sym)) return true;
   if (calledBy(x).some((op) => op.k !== 'op' || (op.body !== undefined && g.analysis.hasPrime(op.body)))) return true;
-  let found = false;
-  forEachChild(x, (child) => {
-    found ||= isReadNext(g, child, sym);
-  });
-  return found;
+  return someChild(x, (child) => isReadNext(g, child, sym));
 }

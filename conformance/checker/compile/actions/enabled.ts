@@ -1,22 +1,16 @@
 /** Compiles `ENABLED A` to a search for an A step. The search has its own buffers, because ENABLED may be evaluated while the next state is being built. */
-import { linked } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import { type OwnAction, ownVariable, searched, type VarSym, type X, type XOf } from '../../semantics/ir.ts';
 import { Rewriter } from '../../semantics/rewrite.ts';
-import { type Code, type Ctx, hasTwoStates, lookup } from '../generator/code.ts';
+import { changedOf } from '../analysis/forms.ts';
+import { bool, type Code, type Ctx, hasTwoStates, lookup } from '../generator/code.ts';
 import { type Gen, NO_VALUE_YET } from '../generator/gen.ts';
-import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
-import { link } from '../generator/runtime.ts';
+import { type Passed, parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
 import { plainLayout } from '../runtime/layout.ts';
 import { ActionCompiler } from './actions.ts';
 import { enclosed, WITHIN_ITSELF } from './composition.ts';
-import { stateCode } from './state-code.ts';
-
-/** A separate program that searches for a step of one action. */
-interface Finder {
-  readonly load: (row: Int32Array, offset: number, fpA: number, fpB: number) => number;
-  readonly find: (...parameters: readonly number[]) => boolean;
-}
+import { linkSeparately, type Separate, stateCode } from './state-code.ts';
 
 /** The searches that are being compiled. Each is a new program, so a recursion through ENABLED would never end. */
 const open: X[] = [];
@@ -42,17 +36,8 @@ function genSearch(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   const { x: action, ctx } = enclosed(g, given, from, false);
   const { symbols, values } = passedSymbols(g, action, ctx, 'ENABLED');
   const key = `enabled ${mode} ${g.ordinal(action)} ${symbols.map((sym) => hasTwoStates(lookup(ctx.env, sym)?.binding))}`;
-  let name = g.functions.get(key);
-  if (name === undefined) {
-    name = g.name('enabled');
-    g.functions.set(key, name);
-    const finder = g.ref('N', finderOf(g.fork(), action, symbols, ctx));
-    const parameters = values.map((_, i) => `p${i}`).join(', ');
-    g.link.globals.line(
-      `let ${name}r = new Int32Array(64);\nfunction ${name}(${parameters}) { const n = Z.length('${mode}'); if (n > ${name}r.length) ${name}r = new Int32Array(n * 2); Z.store('${mode}', ${name}r, 0); ${finder}.load(${name}r, 0, 0, 0); return ${finder}.find(${parameters}); }`,
-    );
-  }
-  return { js: g.at(x.loc, `${name}(${values.join(', ')})`), rep: 'bool' };
+  const find = getOrCompute(g.functions, key, () => g.ref('enabled', finderOf(g.fork(), action, symbols, ctx)));
+  return bool(g.at(x.loc, `${find}(${[`Z.row('${mode}')`, ...values].join(', ')})`));
 }
 
 /** Whether the initial predicate has assigned every variable. */
@@ -68,22 +53,13 @@ export function genOwnEnabled(g: Gen, own: OwnAction, from: Ctx, loc: Loc): Code
   const { symbols, values } = passedSymbols(g, action, ctx, 'ENABLED');
   const parts = closed.k === 'angleAction' ? [closed.action, closed.sub] : [closed];
   const key = `enabled own ${[...parts, ...own.values].map((x) => g.ordinal(x))} ${renamed.map((v) => v?.index)}`;
-  let name = g.functions.get(key);
-  if (name === undefined) {
-    const model = { ...g.model, module: { ...g.model.module, variables } };
-    const { load, find } = finderOf(g.fork(model, plainLayout({ variables })), action, symbols, ctx);
-    const row = new Int32Array(variables.length);
-    const [r, l, f] = [g.ref('N', row), g.ref('N', load), g.ref('N', find)];
-    const parameters = values.map((_, i) => `p${i}`);
-    const slots = variables.map((_, i) => `v${i}`);
-    name = g.name('enabled');
-    g.link.globals.line(
-      `function ${name}(${[...slots, ...parameters].join(', ')}) { ${slots.map((v, i) => `${r}[${i}] = ${v};`).join(' ')} ${l}(${r}, 0, 0, 0); return ${f}(${parameters.join(', ')}); }`,
-    );
-    g.functions.set(key, name);
-  }
-  const state = current.map((v) => g.tmpJs(from, g.id(v, from)));
-  return { js: g.at(loc, `${name}(${[...state, ...values].join(', ')})`), rep: 'bool' };
+  const model = { ...g.model, module: { ...g.model.module, variables } };
+  const find = getOrCompute(g.functions, key, () =>
+    g.ref('enabled', finderOf(g.fork(model, plainLayout({ variables })), action, symbols, ctx)),
+  );
+  const row = g.ref('row', new Int32Array(variables.length));
+  const fill = current.map((v, i) => `${row}[${i}] = ${g.computed(v, from)}, `).join('');
+  return bool(g.at(loc, `${fill}${find}(${[row, ...values].join(', ')})`));
 }
 
 /** Restores an instance's variables in an action. An argument or a replacement may read other variables, which join their state. */
@@ -96,29 +72,24 @@ function inOwnTerms(
   const action = new Rewriter((y) => {
     const variable = ownVariable(own, renamed, y) ?? (y.k === 'ref' && y.sym.k === 'var' ? y.sym : undefined);
     if (variable === undefined) return undefined;
-    const entry = found.get(variable) ?? { sym: { ...variable, index: found.size }, value: y };
-    found.set(variable, entry);
+    const entry = getOrCompute(found, variable, () => ({ sym: { ...variable, index: found.size }, value: y }));
     return { k: 'ref', sym: entry.sym, loc: y.loc };
   }).expression(x);
   return { action, variables: [...found.values()].map(({ sym }) => sym), current: [...found.values()].map(({ value }) => value) };
 }
 
-function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['free']>, outer: Ctx): Finder {
+/** A separate program that searches for a step of one action. */
+function finderOf(inner: Gen, action: X, symbols: Passed['symbols'], outer: Ctx): Separate<readonly number[], boolean> {
   stateCode(inner);
   const names = symbols.map((_, i) => `p${i}`);
   const env = parameterEnv(symbols, (sym) =>
     hasTwoStates(lookup(outer.env, sym)?.binding) ? inner.refusal(RECURSION_AROUND_SEARCH, action.loc) : undefined,
   );
   const ctx = { ...inner.root('S', false), env };
-  const flag = compileEnabled(
-    inner,
-    action.k === 'angleAction' ? action.action : action,
-    action.k === 'angleAction' ? action.sub : undefined,
-    ctx,
-  );
+  const step = action.k === 'angleAction' ? action : { action, sub: undefined };
+  const flag = compileEnabled(inner, step.action, step.sub, ctx);
   const refuse = inner.ref('N', (e: unknown) => refusal(e, action.loc));
-  const body = `return { load: (r, o, a, b) => Z.load(r, o, a, b), find: (${names.join(', ')}) => { try {\n${ctx.block.out}\nreturn ${flag};\n} catch (e) { throw ${refuse}(e); } } };`;
-  return linked<() => Finder>(link(inner, body, () => {}).run)();
+  return linkSeparately(inner, names, `try {\n${ctx.block.out}\nreturn ${flag};\n} catch (e) { throw ${refuse}(e); }`);
 }
 
 /**
@@ -127,12 +98,8 @@ function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['fr
  */
 export function refusal(e: unknown, loc: Loc): unknown {
   if (!(e instanceof TlaError && e.errorClass === 'evaluation' && e.message.includes(NO_VALUE_YET))) return e;
-  return new TlaError(
-    'unsupported',
-    `ENABLED of an action that reads the next value of what it does not assign: ${e.message}`,
-    loc,
-    'ENABLED',
-  );
+  const message = `ENABLED of an action that reads the next value of what it does not assign: ${e.message}`;
+  return new TlaError('unsupported', message, loc, 'ENABLED');
 }
 
 /**
@@ -142,14 +109,8 @@ export function refusal(e: unknown, loc: Loc): unknown {
 export function compileEnabled(g: Gen, action: X, sub: X | undefined, ctx: Ctx): string {
   const flag = g.name('en');
   ctx.block.out.line(`let ${flag} = false;`);
-  const changed: X | undefined = sub && {
-    k: 'prim',
-    op: '~',
-    args: [{ k: 'prim', op: 'UNCHANGED', args: [sub], loc: sub.loc }],
-    loc: sub.loc,
-  };
   const emit = (at: Ctx): void => {
-    if (sub === undefined || changed === undefined) return at.block.out.line(`${flag} = true;`);
+    if (sub === undefined) return at.block.out.line(`${flag} = true;`);
     const open = g.analysis.variables(sub).filter((v) => !at.assigned.has(v));
     if (open.length > 0) {
       // The unassigned variables could take any value, which would enable the action, but TLC reports an error.
@@ -157,9 +118,8 @@ export function compileEnabled(g: Gen, action: X, sub: X | undefined, ctx: Ctx):
       g.fail(at, `The action A of <<A>>_v, WF_v(A) or SF_v(A) does not specify the next value of ${names}, which occurs in v`, sub.loc);
       return;
     }
-    const inner = g.branch({ ...at, env: ctx.env });
-    const js = g.bool(changed, inner);
-    at.block.out.enclose(`if (!${flag}) {`, inner, `${flag} = ${js};\n}`);
+    const inner = g.openBranch({ ...at, env: ctx.env }, `if (!${flag}) {`);
+    inner.block.out.line(`${flag} = ${g.bool(changedOf(sub), inner)};`);
   };
   new ActionCompiler(g, false, emit, { found: flag }).compile(action, ctx);
   return flag;

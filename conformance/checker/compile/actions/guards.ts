@@ -9,9 +9,11 @@
  * its guards is sometimes true.
  */
 import { evaluationError, formatLoc, type Loc, TlaError } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import { writtenText } from '../../common/source-text.ts';
 import type { X } from '../../semantics/ir.ts';
 import type { Analysis } from '../analysis/analysis.ts';
+import { nativeOf } from '../analysis/forms.ts';
 import { primed } from '../generator/arguments.ts';
 import type { Ctx, GuardPath, Out } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -91,8 +93,8 @@ interface Entry extends Place {
 /** The coverage counters of a program. */
 export class GuardTable {
   private readonly actions: Map<string, ActionEntry> = new Map();
-  private readonly common: Counting;
-  private readonly g: Gen;
+  readonly common: Counting;
+  readonly g: Gen;
   readonly counted: Counted;
   private readonly slot: number;
   private size = 0;
@@ -108,43 +110,14 @@ export class GuardTable {
 
   /** The counters of an action; `root` is where its code starts. */
   action(name: string, root: X): ActionCounters {
-    let known = this.actions.get(name);
-    if (known === undefined) {
-      known = { fired: this.next(), guards: new Map(), alternatives: new Map(), roots: new Set() };
-      this.actions.set(name, known);
-    }
-    const { guards, fired, alternatives, roots } = known;
-    const repeatable = this.counted === 'decisive' && !this.g.analysis.shows(root);
-    const step = (out: Out, write: () => void): void => countStep(this.common, fired, out, write);
-    const alternative: ActionCounters['alternative'] = (x, ctx, write) => {
-      const { calls, whole } = ctx.path ?? DIRECT;
-      const body = belowExists(x);
-      if (whole || isDeadEnd(body) || (body.k === 'prim' && body.op === '\\/')) return write();
-      const key = [...calls, body.loc].map(formatLoc).join(' ');
-      const place = alternatives.get(key) ?? { loc: body.loc, calls, index: this.next() };
-      alternatives.set(key, place);
-      if (x === root) roots.add(key);
-      // The rest of the action runs inside the alternative's code, so all steps in between are its own.
-      const [{ counts }, before] = [this.common, this.g.name('t')];
-      ctx.block.out.line(`const ${before} = ${counts}[${fired}];`);
-      write();
-      ctx.block.out.line(`${counts}[${place.index}] += ${counts}[${fired}] - ${before};`);
-    };
-    return new ActionCounters(root, step, alternative, (loc, calls, kind) => {
-      const key = [...calls, loc].map(formatLoc).join(' ') + kind;
-      let entry = guards.get(key);
-      if (entry === undefined) {
-        entry = { loc, calls, kind, index: this.size, tries: repeatable && kind === 'guard' };
-        this.size += 4;
-        guards.set(key, entry);
-      }
-      return new Counter(this.common, entry.index, entry.tries);
-    });
+    const create = (): ActionEntry => ({ fired: this.allot(1), guards: new Map(), alternatives: new Map(), roots: new Set() });
+    return new ActionCounters(this, getOrCompute(this.actions, name, create), root);
   }
 
-  private next(): number {
-    this.size += 1;
-    return this.size - 1;
+  /** Reserves counts. @returns the index of the first */
+  allot(counts: number): number {
+    this.size += counts;
+    return this.size - counts;
   }
 
   /** Allocates the counts. Call it after the whole program has been generated. */
@@ -195,25 +168,47 @@ function belowExists(x: X): X {
 
 /** The coverage counters that the action compiler uses for one action. */
 export class ActionCounters {
-  /** Counts a successor, whose code `write` emits. */
-  readonly step: (out: Out, write: () => void) => void;
-  /** Counts the successors of an alternative, whose code `write` emits. */
-  readonly alternative: (x: X, ctx: Ctx, write: () => void) => void;
   readonly root: X;
-  private readonly counter: (loc: Loc, calls: readonly Loc[], kind: GuardCoverage['kind']) => Counter;
+  private readonly table: GuardTable;
+  private readonly entry: ActionEntry;
 
-  constructor(root: X, step: ActionCounters['step'], alternative: ActionCounters['alternative'], counter: ActionCounters['counter']) {
+  constructor(table: GuardTable, entry: ActionEntry, root: X) {
+    this.table = table;
+    this.entry = entry;
     this.root = root;
-    this.step = step;
-    this.alternative = alternative;
-    this.counter = counter;
+  }
+
+  /** Emits the code that runs when all guards hold: a step, or the end of a trial. @returns the block of the step */
+  step(ctx: Ctx): Ctx {
+    const { counts, trial } = this.table.common;
+    return this.table.g.openBranch(ctx, `if (${trial} !== ${NONE}) ${counts}[${trial}]++;\nelse {\n${counts}[${this.entry.fired}]++;`);
+  }
+
+  /** Counts the successors of an alternative, whose code `write` emits. */
+  alternative(x: X, ctx: Ctx, write: () => void): void {
+    const { table, entry } = this;
+    const { calls, whole } = ctx.path ?? DIRECT;
+    const body = belowExists(x);
+    if (whole || isDeadEnd(body) || (body.k === 'prim' && body.op === '\\/')) return write();
+    const key = [...calls, body.loc].map(formatLoc).join(' ');
+    const place = getOrCompute(entry.alternatives, key, () => ({ loc: body.loc, calls, index: table.allot(1) }));
+    if (x === this.root) entry.roots.add(key);
+    // The rest of the action runs inside the alternative's code, so all steps in between are its own.
+    const { counts } = table.common;
+    const before = table.g.tmpJs(ctx, `${counts}[${entry.fired}]`);
+    write();
+    ctx.block.out.line(`${counts}[${place.index}] += ${counts}[${entry.fired}] - ${before};`);
   }
 
   /** The counter of an expression, or undefined if it is not a guard or is inside one. */
   of(x: X, ctx: Ctx, kind: GuardCoverage['kind']): Counter | undefined {
-    const path = ctx.path ?? DIRECT;
-    if (path.whole || neverDecides(x)) return undefined;
-    return this.counter(x.loc, path.calls, kind);
+    const { table } = this;
+    const { calls, whole } = ctx.path ?? DIRECT;
+    if (whole || neverDecides(x)) return undefined;
+    const key = [...calls, x.loc].map(formatLoc).join(' ') + kind;
+    const tries = table.counted === 'decisive' && kind === 'guard' && !table.g.analysis.shows(this.root);
+    const guard = getOrCompute(this.entry.guards, key, () => ({ loc: x.loc, calls, kind, index: table.allot(4), tries }));
+    return new Counter(table.common, guard.index, guard.tries);
   }
 
   /** The context of the body of a definition that the action calls. */
@@ -233,47 +228,33 @@ const ALWAYS_TRUE = new Set(['Assert', 'Print', 'PrintT', 'TLCSet'].map((name) =
 
 /** Whether a conjunct is a literal, UNCHANGED, or an operator that is used only for its side effect. */
 export function neverDecides(x: X): boolean {
-  if (x.k === 'call') return x.op.k === 'op' && x.op.native !== undefined && ALWAYS_TRUE.has(x.op.native);
+  if (x.k === 'call') return ALWAYS_TRUE.has(nativeOf(x));
   return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED');
 }
+
+const COMPOUND: ReadonlySet<string> = new Set(['quant', 'if', 'case', 'fcnApply', '\\/', '=>']);
 
 /** Whether coverage counts an expression as a single guard, even if the compiler splits it into parts. */
 export function isWholeGuard(analysis: Analysis, x: X, ctx: Ctx): boolean {
   if (ctx.path?.whole === true) return false;
-  switch (x.k) {
-    case 'quant':
-    case 'if':
-    case 'case':
-    case 'fcnApply':
-      break;
-    case 'prim':
-      if (x.op !== '\\/' && x.op !== '=>') return false;
-      break;
-    case 'call':
-      if (isConjunction(analysis, x)) return false;
-      break;
-    default:
-      return false;
-  }
-  return !primed(analysis, x, ctx.env);
+  const isCompound = x.k === 'call' ? !isConjunction(x) : COMPOUND.has(x.k === 'prim' ? x.op : x.k);
+  return isCompound && !primed(analysis, x, ctx.env);
 }
 
 /** Whether the expression is a conjunction after unfolding definitions. */
-function isConjunction(analysis: Analysis, x: X): boolean {
-  if (x.k === 'let') return isConjunction(analysis, x.body);
+function isConjunction(x: X): boolean {
+  if (x.k === 'let') return isConjunction(x.body);
   if (x.k !== 'call') return x.k === 'prim' && x.op === '/\\';
   const { op } = x;
-  return op.k === 'op' && op.body !== undefined && !op.recursive && isConjunction(analysis, op.body);
+  return op.k === 'op' && op.body !== undefined && !op.recursive && isConjunction(op.body);
 }
 
 function inText(a: Place, b: Place): number {
-  const [p, q] = [
-    [...a.calls, a.loc],
-    [...b.calls, b.loc],
-  ];
-  for (let i = 0; i < Math.min(p.length, q.length); i++) {
-    const [s, t] = [p[i], q[i]];
-    if (s === undefined || t === undefined) break;
+  const p = [...a.calls, a.loc];
+  const q = [...b.calls, b.loc];
+  for (const [i, s] of p.entries()) {
+    const t = q[i];
+    if (t === undefined) break;
     if (s.source.path !== t.source.path) return s.source.path < t.source.path ? -1 : 1;
     if (s.line !== t.line) return s.line - t.line;
     if (s.col !== t.col) return s.col - t.col;
@@ -285,9 +266,7 @@ const texts = new WeakMap<Loc, string>();
 
 /** The text of an expression on one line. It is remembered, as the explorer asks for the counts after each step. */
 function textAt(loc: Loc): string {
-  const text = texts.get(loc) ?? writtenText(loc);
-  texts.set(loc, text);
-  return text;
+  return getOrCompute(texts, loc, () => writtenText(loc));
 }
 
 // When a guard is false, a trial runs the rest of the action anyway. If the trial produces a step, the guard alone prevented that step, and needs no more
@@ -325,14 +304,6 @@ function counting(g: Gen, counts: string, at: () => Float64Array): Counting {
 /** A statement that counts, except in a trial. */
 function bump({ counts, trial }: Counting, index: number): string {
   return `if (${trial} === ${NONE}) ${counts}[${index}]++;`;
-}
-
-/** Emits the code that runs when all guards hold: a step, or the end of a trial. */
-function countStep(common: Counting, index: number, out: Out, step: () => void): void {
-  const { counts, trial } = common;
-  out.line(`if (${trial} !== ${NONE}) ${counts}[${trial}]++;\nelse {\n${counts}[${index}]++;`);
-  step();
-  out.line('}');
 }
 
 /** The four counters of one guard, starting at `index`: true, false, the only false guard, and false where only an error would have followed. */

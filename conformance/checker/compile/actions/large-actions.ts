@@ -1,10 +1,12 @@
 /** A large definition that an action uses repeatedly becomes a function, which calls a continuation for each way to satisfy it. */
+
+import { getOrCompute } from '../../common/memo.ts';
 import type { X } from '../../semantics/ir.ts';
 import { branches, primed, readsState } from '../generator/arguments.ts';
 import { type Assigned, assignedKey, type Ctx, type Home } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { bodyContext, type LargeCall, passedArguments } from '../generator/large.ts';
-import { jump, type Rest } from './rest.ts';
+import { type ConjunctCompiler, callBack, type Rest } from './rest.ts';
 
 /** Whether an expression, including its arguments, only tests known values: it neither branches nor assigns. */
 export function onlyTests(g: Gen, x: X, ctx: Ctx): boolean {
@@ -22,15 +24,15 @@ interface ActionFunction {
 
 export class LargeActions {
   private readonly g: Gen;
-  private readonly compile: (x: X, ctx: Ctx, rest: Rest) => void;
+  private readonly compiler: ConjunctCompiler;
   /** The start of the action's code. */
   private readonly home: Home;
   private readonly uses: Map<X, number> = new Map();
   private readonly functions: Map<string, ActionFunction> = new Map();
 
-  constructor(g: Gen, start: Ctx, compile: (x: X, ctx: Ctx, rest: Rest) => void) {
+  constructor(g: Gen, start: Ctx, compiler: ConjunctCompiler) {
     this.g = g;
-    this.compile = compile;
+    this.compiler = compiler;
     this.home = g.home(start);
   }
 
@@ -41,19 +43,15 @@ export class LargeActions {
     return uses > this.g.thresholds.inlinedAction;
   }
 
-  /** Writes the call. `then` compiles what follows it. */
-  call(call: LargeCall, ctx: Ctx, then: (after: Ctx) => void): void {
+  /** Writes the call, and the rest of the action. */
+  call(call: LargeCall, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const key = `${call.key}/${assignedKey(ctx)}`;
-    const { name, ends } = this.functions.get(key) ?? this.declare(call, ctx);
-    this.functions.set(key, { name, ends });
+    const { name, ends } = getOrCompute(this.functions, key, () => this.declare(call, ctx));
     const { out } = ctx.block;
     out.line(`${name}(${[...passedArguments(g, call, ctx), '(w) => {'].join(', ')}`);
-    for (const [i, end] of ends.entries()) {
-      const after = g.loop({ ...ctx, assigned: ctx.assigned.extendedAs(end) });
-      then(after);
-      out.parts.push(`if (w === ${i}) {`, after.block.out, '}');
-    }
+    for (const [i, end] of ends.entries())
+      this.compiler.rest(rest, g.openLoop({ ...ctx, assigned: ctx.assigned.extendedAs(end) }, `if (w === ${i}) {`));
     out.line('});');
   }
 
@@ -63,12 +61,7 @@ export class LargeActions {
     const names = call.passed.map(() => g.name('p'));
     const inner = bodyContext(g, call, names, ctx);
     const ends = new Map<string, Assigned>();
-    const end = jump((at) => {
-      const key = assignedKey(at);
-      if (!ends.has(key)) ends.set(key, at.assigned);
-      return `${name}k(${[...ends.keys()].indexOf(key)});`;
-    });
-    this.compile(call.body, inner, end);
+    this.compiler.item(call.body, inner, callBack(`${name}k`, ends));
     const { slot } = call.home ?? this.home;
     slot.text += `function ${name}(${[...names, `${name}k`].join(', ')}) {\n${inner.block.out}\n}\n`;
     return { name, ends: [...ends.values()] };

@@ -92,9 +92,7 @@ class Reader {
 
   /** The body of the called definition, if it can be inlined. */
   private bodyOf(x: XOf<'call'>): X | undefined {
-    const { op } = x;
-    if (op.k !== 'op' || op.native !== undefined || op.recursive) return undefined;
-    return x.args.some((arg) => arg.k === 'opArg') ? undefined : op.body;
+    return x.args.some((arg) => arg.k === 'opArg') ? undefined : this.analysis.inlined(x.op);
   }
 }
 

@@ -3,12 +3,14 @@
  * every way to satisfy it. An "end" is the set of variables assigned by then, and the continuation is compiled once per end.
  */
 import { nth } from '../../common/cast.ts';
-import { type Arg, bodyOf, forEachChild, type OpSym, type ParamSym, type VarSym, type X } from '../../semantics/ir.ts';
-import type { Passing } from '../expressions/recursive-definitions.ts';
+import { type Arg, bodyOf, type OpSym, type ParamSym, type VarSym, type X } from '../../semantics/ir.ts';
+import { someChild } from '../analysis/forms.ts';
+import { type Passing, receive } from '../expressions/recursive-definitions.ts';
 import { primed, readsState } from '../generator/arguments.ts';
 import { type Assigned, assignedKey, type Binding, type Ctx, type Env, lookup, Out } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { closureOf, follow, operatorBinding, variableOf } from '../generator/names.ts';
+import { type ConjunctCompiler, callBack, type Rest } from './rest.ts';
 
 /** A definition, specialized for the variables that are assigned on entry. */
 interface Variant {
@@ -21,7 +23,8 @@ interface Variant {
 interface Site {
   readonly variant: Variant;
   readonly out: Out;
-  readonly then: (assigned: Assigned) => Out;
+  readonly ctx: Ctx;
+  readonly rest: Rest;
   written: number;
 }
 
@@ -36,18 +39,17 @@ interface Written {
   readonly given: readonly Binding[];
 }
 
-/** How the parts of a call are compiled. */
-export interface Parts {
+interface RecursiveCall {
+  readonly op: OpSym;
+  readonly body: X;
+  /** The parameters that are passed at run time. */
+  readonly params: readonly ParamSym[];
   readonly args: readonly string[];
   readonly passing: readonly Passing[];
   /** The environment of the definition. */
   readonly env: Env | undefined;
   /** The arguments that are actions. Each combination of them gets its own function. */
   readonly given?: ReadonlyMap<ParamSym, Binding> | undefined;
-  /** Emits the body, and returns the JavaScript names of its parameters. `end` returns the code to run where the body holds. */
-  readonly body: (inner: Ctx, end: (at: Ctx) => string) => readonly string[];
-  /** Emits the code after the call. */
-  readonly then: (after: Ctx) => void;
 }
 
 /** The limit on nested definitions. */
@@ -55,13 +57,15 @@ const MAX_NESTED = 100;
 
 export class Recursion {
   private readonly g: Gen;
+  private readonly compiler: ConjunctCompiler;
   /** The recursive operators that are being compiled. */
   private readonly known: Map<OpSym, readonly Written[]> = new Map();
   private outermost: Written | undefined;
   private sites: Site[] = [];
   private nested = 0;
 
-  constructor(g: Gen) {
+  constructor(g: Gen, compiler: ConjunctCompiler) {
+    this.compiler = compiler;
     this.g = g;
   }
 
@@ -70,34 +74,40 @@ export class Recursion {
     return this.outermost !== undefined;
   }
 
-  call(op: OpSym, from: Ctx, parts: Parts): void {
+  /** Continues with `rest` for each way to satisfy the call. */
+  call(call: RecursiveCall, from: Ctx, rest: Rest): void {
+    const { op } = call;
     const isOutermost = this.outermost === undefined;
     // The continuation is compiled later, and must not use values that the block declares after the call.
     const ctx = asItIs(from);
-    const given = [...(parts.given?.values() ?? [])].filter((binding) => variableGiven(binding) === undefined);
+    const given = [...(call.given?.values() ?? [])].filter((binding) => variableGiven(binding) === undefined);
     // Each use of a LET has its own definitions.
-    const local = op.captures ? lookup(parts.env, op)?.binding : undefined;
+    const local = op.captures ? lookup(call.env, op)?.binding : undefined;
     if (local !== undefined) given.push(local);
     const fits = (one: Written): boolean => isWithin(from.block, one.home) && given.every((binding) => one.given.includes(binding));
     const written = this.known.get(op)?.find(fits) ?? this.begin(op, from, ctx, given);
-    const variant = this.variant(written, ctx, parts);
-    const out = new Out();
-    const then = (assigned: Assigned): Out => {
-      const after = this.g.loop({ ...ctx, assigned: ctx.assigned.extendedAs(assigned) });
-      parts.then(after);
-      return after.block.out;
-    };
-    this.sites.push({ variant, out, then, written: 0 });
-    from.block.out.line(`${variant.name}(${[...parts.args, '(w) => {'].join(', ')}`);
-    from.block.out.parts.push(out);
+    const variant = this.variant(written, ctx, call);
+    from.block.out.line(`${variant.name}(${[...call.args, '(w) => {'].join(', ')}`);
+    this.sites.push({ variant, out: from.block.out.nested(), ctx, rest, written: 0 });
     from.block.out.line('});');
     if (!isOutermost) return;
     // With mutual recursion, each new end may lead to more.
-    complete(this.sites);
+    this.complete();
     this.known.clear();
     this.outermost = undefined;
     this.sites = [];
     this.nested = 0;
+  }
+
+  /** Emits the continuation of each call until no new ends are found. */
+  private complete(): void {
+    const unfinished = (): Site | undefined => this.sites.find(({ variant, written }) => written < variant.ends.size);
+    for (let site = unfinished(); site !== undefined; site = unfinished()) {
+      const end = site.written++;
+      const after = this.g.loop({ ...site.ctx, assigned: site.ctx.assigned.extendedAs(nth([...site.variant.ends.values()], end)) });
+      this.compiler.rest(site.rest, after);
+      site.out.enclose(`if (w === ${end}) {`, after);
+    }
   }
 
   /** Declares the functions at the outermost call, unless they need names from this call's scope. */
@@ -114,7 +124,8 @@ export class Recursion {
     return written;
   }
 
-  private variant({ variants, out, ctx, given: fixed }: Written, { assigned }: Ctx, { passing, body, given }: Parts): Variant {
+  private variant({ variants, out, ctx, given: fixed }: Written, { assigned }: Ctx, call: RecursiveCall): Variant {
+    const { passing, given } = call;
     const actions = [...(given ?? [])].map(([{ name }, binding]) => `${name}=${variableGiven(binding)?.name ?? fixed.indexOf(binding)}`);
     const key = [assignedKey({ ...ctx, assigned }), ...actions, ...passing].join(' ');
     const known = variants.get(key);
@@ -122,11 +133,8 @@ export class Recursion {
     const variant: Variant = { name: this.g.name('g'), ends: new Map() };
     variants.set(key, variant);
     const inner = this.g.loop({ ...ctx, assigned });
-    const names = body(inner, (at) => {
-      const end = assignedKey(at);
-      if (!variant.ends.has(end)) variant.ends.set(end, at.assigned);
-      return `k(${[...variant.ends.keys()].indexOf(end)});`;
-    });
+    const { names, env } = receive(this.g, call.params, passing, call.env);
+    this.compiler.item(call.body, { ...inner, env }, callBack('k', variant.ends));
     out.enclose(`const ${variant.name} = (${[...names, 'k'].join(', ')}) => {`, inner, '};');
     return variant;
   }
@@ -173,11 +181,8 @@ export function actionsGiven(
 
 /** Whether each call of `op` in `x`, and in the definitions that `x` uses, passes parameter `i` on as it is. */
 function passesOn(x: X, op: OpSym, i: number, seen: Set<OpSym> = new Set([op])): boolean {
-  let holds = true;
-  forEachChild(x, (child) => {
-    holds &&= passesOn(child, op, i, seen);
-  });
-  if (!holds || x.k !== 'call' || x.op.k !== 'op') return holds;
+  if (someChild(x, (child) => !passesOn(child, op, i, seen))) return false;
+  if (x.k !== 'call' || x.op.k !== 'op') return true;
   const a = x.args[i];
   if (x.op === op) return (a?.k === 'opArg' ? a.op : a?.k === 'ref' && a.sym) === op.params[i];
   return seen.has(x.op) || x.op.body === undefined || passesOn(x.op.body, op, i, seen.add(x.op));
@@ -202,24 +207,6 @@ function isFormula(g: Gen, x: X, inner: Ctx): boolean {
     default:
       return x.k === 'quant' || x.k === 'boxAction' || x.k === 'angleAction';
   }
-}
-
-/** Emits the continuation of each call until no new ends are found. */
-function complete(sites: readonly Site[]): void {
-  for (let site = unfinished(sites); site !== undefined; site = unfinished(sites)) {
-    const assigned = [...site.variant.ends.values()][site.written];
-    const at = site.written;
-    site.written += 1;
-    if (assigned === undefined) continue;
-    const code = site.then(assigned);
-    site.out.line(`if (w === ${at}) {`);
-    site.out.parts.push(code);
-    site.out.line('}');
-  }
-}
-
-function unfinished(sites: readonly Site[]): Site | undefined {
-  return sites.find(({ variant, written }) => written < variant.ends.size);
 }
 
 /** A snapshot of the context, unaffected by later additions to its blocks. */

@@ -13,16 +13,28 @@ export type Item =
 /** A linked list, because a long conjunction would be copied once for each conjunct. */
 export type Rest = { readonly head: Item; readonly tail: Rest } | undefined;
 
-export function later(x: X, { env, path }: Pick<Ctx, 'env' | 'path'>): Item {
-  return { k: 'x', x, env, path };
-}
-
-export function before(items: readonly Item[], rest: Rest): Rest {
-  return items.reduceRight<Rest>((tail, head) => ({ head, tail }), rest);
+/** Puts conjuncts in front of the rest. */
+export function later(conjuncts: readonly X[], { env, path }: Ctx, rest: Rest): Rest {
+  return conjuncts.reduceRight<Rest>((tail, x) => ({ head: { k: 'x', x, env, path }, tail }), rest);
 }
 
 export function jump(to: (ctx: Ctx) => string): Rest {
   return { head: { k: 'jump', to }, tail: undefined };
+}
+
+/** The methods of `ActionCompiler` that its helpers call. */
+export interface ConjunctCompiler {
+  item(x: X, ctx: Ctx, rest: Rest): void;
+  rest(rest: Rest, ctx: Ctx): void;
+}
+
+/** The end of a function that calls a continuation. That gets the position of the assigned variables in `ends`, to which they are added. */
+export function callBack(continuation: string, ends: Map<string, Assigned>): Rest {
+  return jump((at) => {
+    const key = assignedKey(at);
+    if (!ends.has(key)) ends.set(key, at.assigned);
+    return `${continuation}(${[...ends.keys()].indexOf(key)});`;
+  });
 }
 
 /** A short rest may call definitions; it is copied only while it has at most this many times the nodes after inlining. */
@@ -51,13 +63,13 @@ const LOOK_AHEAD = 16;
 /** Compiles the remaining conjuncts that several branches share into one function. */
 export class Continuations {
   private readonly g: Gen;
-  private readonly compile: (rest: Rest, ctx: Ctx) => void;
+  private readonly compiler: ConjunctCompiler;
   /** The rests that are being compiled as functions, the innermost last. */
   private readonly open: Site[] = [];
 
-  constructor(g: Gen, compile: (rest: Rest, ctx: Ctx) => void) {
+  constructor(g: Gen, compiler: ConjunctCompiler) {
     this.g = g;
-    this.compile = compile;
+    this.compiler = compiler;
   }
 
   /** The rest for each branch that starts at `ctx`. There is one function for each set of variables that the branches may have assigned. */
@@ -110,7 +122,7 @@ export class Continuations {
     const inner = this.g.loop({ ...site.ctx, assigned });
     this.open.push(site);
     try {
-      this.compile(site.rest, inner);
+      this.compiler.rest(site.rest, inner);
     } finally {
       this.open.pop();
     }

@@ -3,7 +3,8 @@
  * arguments. Each instance records the name and arguments of the definition that led to it.
  */
 import type { Loc } from '../../common/errors.ts';
-import { type Binder, bodyOf, type OpSym, type ParamSym, type X } from '../../semantics/ir.ts';
+import { getOrCompute } from '../../common/memo.ts';
+import { type Binder, bodyOf, type OpSym, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
 import type { Heap } from '../../values/heap.ts';
 import { type Env, konst } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -51,14 +52,11 @@ export function splitActions(
   const visit = (x: X, at: At): void => {
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
     if (x.k === 'quant' && x.q === 'E') return exists(x, at);
-    if (x.k === 'call') {
-      const { op } = x;
-      if (op.k === 'op' && !op.captures && g.analysis.inlined(x.op) !== undefined) return call(x, op, at);
-    }
+    if (x.k === 'call' && x.op.k === 'op' && !x.op.captures && g.analysis.inlined(x.op) !== undefined) return call(x, x.op, at);
     leaf(x, at);
   };
 
-  const call = (x: X & { k: 'call' }, op: OpSym, at: At): void => {
+  const call = (x: XOf<'call'>, op: OpSym, at: At): void => {
     const env = envOf(at.bindings);
     const values = x.args.map((a) => (a.k === 'opArg' || g.analysis.varies(a) ? undefined : evaluate(a, env)));
     if (values.some((v) => v === undefined)) {
@@ -71,9 +69,9 @@ export function splitActions(
     visit(bodyOf(op), { name: op.name, parameters, bindings: [...at.bindings, ...bindings], calledAt: x.loc });
   };
 
-  const exists = (x: X & { k: 'quant' }, at: At): void => {
+  const exists = (x: XOf<'quant'>, at: At): void => {
     // As in TLC the first name changes fastest.
-    const names = x.bounds.flatMap(separate).reverse();
+    const names = x.bounds.toReversed();
     let empty = false;
     const go = (i: number, bindings: ActionInstance['bindings']): boolean => {
       const b = names[i];
@@ -101,9 +99,7 @@ export function splitActions(
 
   /** As in TLC, a quantifier over an empty set is an action that never fires. It is named after the actions in its body. */
   const nothing = (x: X, { calledAt: _, ...at }: At): void => {
-    const parts = known.get(x) ?? disjuncts(x);
-    known.set(x, parts);
-    for (const { x: part, call } of parts) {
+    for (const { x: part, call } of getOrCompute(known, x, () => disjuncts(x))) {
       const op = call === undefined ? undefined : call.op;
       const named = call !== undefined && op?.k === 'op' && op.body !== undefined;
       out.push(
@@ -116,11 +112,6 @@ export function splitActions(
   return out;
 }
 
-/** `x, y \in S` is `x \in S, y \in S`. */
-export function separate(bound: Binder): readonly Binder[] {
-  return bound.tuple ? [bound] : bound.syms.map((sym) => ({ ...bound, syms: [sym] }));
-}
-
 /** Binds the names of a bound to an element. Returns undefined if they form a tuple pattern that the element does not match. */
 export function boundTo(heap: Heap, { syms, tuple }: Binder, element: number): ActionInstance['bindings'] | undefined {
   if (tuple && (!heap.isSeq(element) || heap.len(element) !== syms.length)) return undefined;
@@ -130,7 +121,7 @@ export function boundTo(heap: Heap, { syms, tuple }: Binder, element: number): A
 /** A disjunct under \E. `call` is set if the disjunct is a call. */
 interface Disjunct {
   readonly x: X;
-  readonly call: (X & { readonly k: 'call' }) | undefined;
+  readonly call: XOf<'call'> | undefined;
 }
 
 /** Splits a disjunction, and repeats the enclosing quantifiers around each disjunct. */

@@ -1,13 +1,17 @@
-/** Connects generated code with the buffers of the current (S) and the next (T) state. `Z` is the `Buffers` object there. */
-import { nth } from '../../common/cast.ts';
+/**
+ * Connects generated code with the slots of the current (S) and the next (T) state. In that code, `Z` is the `Buffers` object, `H` the heap,
+ * and `W` the `StepRecorder`.
+ */
+import { linked, nth } from '../../common/cast.ts';
 import type { VarSym } from '../../semantics/ir.ts';
 import type { Gen } from '../generator/gen.ts';
+import { link } from '../generator/runtime.ts';
 import { readVariable, segmentName } from '../generator/state.ts';
 import { Buffers } from '../runtime/buffers.ts';
 import { genStoreCode } from './store.ts';
 
 // These are `var`, because each use of a `const` from a function checks that it is initialized.
-const NAMES = `var S = Z.S, T = Z.T, C = Z.changed, L = Z.reads;
+const NAMES = `var S = Z.currentSlots, T = Z.nextSlots, C = Z.changed, L = Z.reads;
 function getS(k) { return L.isOn === true ? L.current(k) : S[k]; }
 function getT(k) { return L.isOn === true ? L.next(k) : T[k]; }
 function copySlots(a, o, q, n) { for (let k = 0; k < n; k++) T[q + k] = a[o + k]; }
@@ -19,6 +23,15 @@ export function stateCode(g: Gen, buffers: Buffers = new Buffers(g.heap, g.layou
   g.link.globals.line(NAMES);
   g.layout.sets.forEach((v, i) => g.link.globals.line(`var ${segmentName(v)} = Z.segments[${i}];`));
   return g.buffers;
+}
+
+/** A function with buffers of its own. It takes the row of its current state, and then its parameters. */
+export type Separate<A extends readonly unknown[], R> = (row: Int32Array, ...parameters: A) => R;
+
+/** Links a fork that has got its buffers from `stateCode`. */
+export function linkSeparately<A extends readonly unknown[], R>(g: Gen, parameters: readonly string[], body: string): Separate<A, R> {
+  const text = `return (${['row', ...parameters].join(', ')}) => {\nZ.load(row, 0, 0, 0);\n${body}\n};`;
+  return linked<() => Separate<A, R>>(link(g, text, () => {}).run)();
 }
 
 /** Declares `readS`, `readT` and `assign`, which move whole values out of the buffers and into them. */
@@ -46,7 +59,7 @@ export function listed({ layout }: Gen, variables: readonly VarSym[]): string {
     const { k, size } = nth(layout.shapes, index);
     const segment = segmentName(index);
     return k === 'set'
-      ? `${segment}.sizeNext(); LISTED(W, ${segment}.t, 0, ${segment}.tn);`
+      ? `${segment}.sizeNext(); LISTED(W, ${segment}.next.items, 0, ${segment}.next.count);`
       : `LISTED(W, T, ${layout.base[index]}, ${size});`;
   });
   return `if (H.unlisted) { ${checks.join(' ')} }`;

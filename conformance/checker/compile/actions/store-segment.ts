@@ -1,7 +1,8 @@
 /** Assignments to a set or bag of messages. `msgs' = (msgs \ {m}) \cup {r}` becomes two changes, and builds no set. */
 import { nth } from '../../common/cast.ts';
-import type { ParamSym, VarSym, X, XOf } from '../../semantics/ir.ts';
-import { genUpdate, keyOf } from '../collections/functions.ts';
+import type { VarSym, X, XOf } from '../../semantics/ir.ts';
+import { nativeOf, parameterAt } from '../analysis/forms.ts';
+import { genUpdate, ifInDomain, keyOf } from '../collections/functions.ts';
 import { bindLet } from '../expressions/expr.ts';
 import { variablesRead } from '../generator/arguments.ts';
 import type { Code, Ctx } from '../generator/code.ts';
@@ -21,11 +22,8 @@ const ON_FUNCTIONS: Readonly<Record<string, Methods>> = {
 
 /** Emits a choice between two blocks. */
 export function storeBranches(g: Gen, e: XOf<'if'>, ctx: Ctx, store: (x: X, ctx: Ctx) => void): void {
-  const cond = g.bool(e.cond, ctx);
-  const [yes, no] = [g.branch(ctx), g.branch(ctx)];
-  store(e.then, yes);
-  store(e.else, no);
-  ctx.block.out.parts.push(`if (${cond}) {`, yes.block.out, '} else {', no.block.out, '}');
+  store(e.then, g.openBranch(ctx, `if (${g.bool(e.cond, ctx)}) {`));
+  store(e.else, g.openBranch(ctx, 'else {'));
 }
 
 /** Writes the value of `x` to the segment of `v` in the next state. */
@@ -46,10 +44,8 @@ function storeChanges(g: Gen, v: VarSym, x: X, from: Ctx): boolean {
   else if (e.k === 'except' && isFunction) storeExcept(g, v, e, ctx);
   else if (e.k === 'fcn' && isFunction) return storeRestriction(g, v, e, ctx);
   else if (e.k === 'prim' && !isFunction) return storeOperator(g, v, e, ON_SETS[e.op], ctx);
-  else if (e.k === 'call' && isFunction) {
-    const { op } = e;
-    return storeOperator(g, v, e, op.k === 'op' ? ON_FUNCTIONS[op.native ?? ''] : undefined, ctx);
-  } else return false;
+  else if (e.k === 'call' && isFunction) return storeOperator(g, v, e, ON_FUNCTIONS[nativeOf(e)], ctx);
+  else return false;
   return true;
 }
 
@@ -84,10 +80,8 @@ function storeExcept(g: Gen, v: VarSym, e: XOf<'except'>, ctx: Ctx): void {
   for (const u of e.updates) {
     const key = keyOf(g, nth(u.path, 0), ctx);
     const old = g.tmpJs(ctx, g.at(u.loc, `${segment}.old(${key})`));
-    const sub = g.branch(ctx);
-    const value = genUpdate(g, old, u, 1, sub);
-    const otherwise = `unchanged(${key}, ${g.loc(u.loc)});`;
-    ctx.block.out.parts.push(`if (${old} !== -2) {`, sub.block.out, `${segment}.except(${key}, ${value});\n} else ${otherwise}`);
+    const sub = ifInDomain(g, old, key, u, ctx);
+    sub.block.out.line(`${segment}.except(${key}, ${genUpdate(g, old, u, 1, sub)});`);
   }
 }
 
@@ -95,7 +89,7 @@ function storeExcept(g: Gen, v: VarSym, e: XOf<'except'>, ctx: Ctx): void {
 function storeRestriction(g: Gen, v: VarSym, e: XOf<'fcn'>, ctx: Ctx): boolean {
   const [bound, more] = e.bounds;
   const { body } = e;
-  if (bound === undefined || more !== undefined || bound.tuple || bound.syms.length !== 1 || body.k !== 'fcnApply') return false;
+  if (bound === undefined || more !== undefined || bound.tuple || body.k !== 'fcnApply') return false;
   if (body.arg.k !== 'ref' || body.arg.sym !== bound.syms[0] || variableOf(g, body.fn, ctx) !== v) return false;
   const [domain, gone] = bound.set.k === 'prim' && bound.set.op === '\\' ? bound.set.args : [];
   if (domain?.k !== 'prim' || domain.op !== 'DOMAIN' || variableOf(g, nth(domain.args, 0), ctx) !== v) return false;
@@ -114,14 +108,13 @@ function operand(g: Gen, x: X, ctx: Ctx): Code {
 
 /** Emits a change. If the segment refuses it, the whole value is computed, which also gives the errors. */
 function orReplace(g: Gen, v: VarSym, change: string, ctx: Ctx, whole: (ctx: Ctx) => string): void {
-  const slow = g.branch(ctx);
-  const value = whole(slow);
-  ctx.block.out.parts.push(`if (!${change}) {`, slow.block.out, `${segmentName(v.index)}.replace(${value});\n}`);
+  const slow = g.openBranch(ctx, `if (!${change}) {`);
+  slow.block.out.line(`${segmentName(v.index)}.replace(${whole(slow)});`);
 }
 
 /** Binds computed values to fresh parameters, so that expressions can refer to them. */
 function bindValues(g: Gen, places: readonly X[], values: readonly Code[], from: Ctx): { readonly refs: readonly X[]; readonly ctx: Ctx } {
-  const syms = places.map(({ loc }): ParamSym => ({ k: 'param', name: 'v', arity: 0, loc }));
+  const syms = places.map(({ loc }) => parameterAt(loc));
   const ctx = syms.reduce((at, sym, i) => g.bind(at, sym, nth(values, i)), from);
   return { refs: syms.map((sym): X => ({ k: 'ref', sym, loc: sym.loc })), ctx };
 }

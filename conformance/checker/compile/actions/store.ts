@@ -1,48 +1,45 @@
 /** Assignments in generated code. A value goes into its slots without being built, where its shape allows. */
-import { nth } from '../../common/cast.ts';
 import type { ExceptUpdate, VarSym, X, XOf } from '../../semantics/ir.ts';
 import { K_STR } from '../../values/heap.ts';
-import { genUpdate } from '../collections/functions.ts';
+import { genUpdate, selectorKey } from '../collections/functions.ts';
+import { bindElement } from '../collections/sets.ts';
 import { bindLet } from '../expressions/expr.ts';
-import type { Code, Ctx } from '../generator/code.ts';
+import { type Code, type Ctx, id, konst } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { inlinedCall, unfold } from '../generator/names.ts';
 import {
-  elementsOf,
-  isRecorded,
   type Path,
+  partsOfPath,
   pathOf,
-  positionOf,
+  positionOfKey,
   readPath,
   segmentName,
-  shapeKey,
   slotsOf,
+  slotsOfVariable,
   spreadFunction,
 } from '../generator/state.ts';
-import { LayoutMismatch } from '../runtime/layout.ts';
+import { LayoutMismatch, shapeKey } from '../runtime/layout.ts';
 import { storeBranches, storeSegment } from './store-segment.ts';
 
 /** Writes the value of `x` to the variable `v` of the next state. */
 export function genStore(g: Gen, v: VarSym, x: X, ctx: Ctx): void {
-  const shape = nth(g.layout.shapes, v.index);
-  if (shape.k === 'set') storeSegment(g, v, x, ctx);
-  else storeSlots(g, { v, buffer: 'T', offset: String(g.layout.base[v.index]), shape, isRecorded: isRecorded(g, ctx) }, x, ctx);
+  const to = slotsOfVariable(g, v, 'T', ctx);
+  if (to.shape.k === 'set') storeSegment(g, v, x, ctx);
+  else storeSlots(g, to, x, ctx);
 }
 
 /** Writes a value that has been computed. */
 export function genStoreCode(g: Gen, v: VarSym, c: Code, ctx: Ctx): void {
-  const shape = nth(g.layout.shapes, v.index);
-  const offset = String(g.layout.base[v.index]);
-  const { out } = ctx.block;
-  if (shape.k === 'set') out.line(`${segmentName(v.index)}.replace(${g.toPart(c)});`);
-  else if (shape.k === 'atom') out.line(`T[${offset}] = ${g.toPart(c)};`);
-  else out.line(`${spreadFunction(g, shape)}(T, ${offset}, ${g.toPart(c)}, ${v.index});`);
+  ctx.block.out.line(storeWhole(g, slotsOfVariable(g, v, 'T', ctx), g.toPart(c)));
+}
+
+function storeWhole(g: Gen, { v, shape, offset }: Path, js: string): string {
+  if (shape.k === 'set') return `${segmentName(v.index)}.replace(${js});`;
+  return shape.k === 'atom' ? `T[${offset}] = ${js};` : `${spreadFunction(g, shape)}(T, ${offset}, ${js}, ${v.index});`;
 }
 
 function storeSlots(g: Gen, to: Path, x: X, ctx: Ctx): void {
-  const { out } = ctx.block;
-  if (to.shape.k === 'atom') out.line(`T[${to.offset}] = ${g.part(x, ctx)};`);
-  else if (!storeParts(g, to, x, ctx)) out.line(`${spreadFunction(g, to.shape)}(T, ${to.offset}, ${g.part(x, ctx)}, ${to.v.index});`);
+  if (to.shape.k === 'atom' || !storeParts(g, to, x, ctx)) ctx.block.out.line(storeWhole(g, to, g.part(x, ctx)));
 }
 
 /** @returns false if the value has to be built */
@@ -85,31 +82,18 @@ function copySlots(g: Gen, x: X, to: Path, ctx: Ctx): boolean {
 function storeFunction(g: Gen, to: Path, e: XOf<'fcn'>, ctx: Ctx): boolean {
   const [b] = e.bounds;
   const { shape } = to;
-  if (shape.k !== 'fn' || b === undefined || e.bounds.length !== 1 || b.tuple || b.syms.length !== 1 || g.constantOf(b.set) !== shape.dom)
-    return false;
-  const [sym] = b.syms;
-  if (sym === undefined) return false;
+  if (shape.k !== 'fn' || b === undefined || e.bounds.length !== 1 || b.tuple || g.constantOf(b.set) !== shape.dom) return false;
+  const store = (key: Code, position: string, offset: number | string, at: Ctx): void => {
+    const round = bindElement(g, b, { ...key, pos: { set: shape.dom, js: position } }, at);
+    storeSlots(g, { ...to, offset: `${to.offset} + ${offset}`, shape: shape.elem }, e.body, round);
+  };
   if (shape.keys.length <= g.thresholds.unrolled / 2) {
-    shape.keys.forEach((key, i) => {
-      const element: Code = { js: String(key), rep: 'id', konst: key, pos: { set: shape.dom, js: String(i) } };
-      storeSlots(
-        g,
-        { ...to, offset: `${to.offset} + ${i * shape.elem.size}`, shape: shape.elem },
-        e.body,
-        g.bind(g.branchInto(ctx), sym, element),
-      );
-    });
+    shape.keys.forEach((key, i) => store(konst(key), String(i), i * shape.elem.size, g.openBranch(ctx, '', '')));
     return true;
   }
   const i = g.name('i');
-  const key = g.name('k');
-  const inner = g.loop(ctx);
-  const element: Code = { js: key, rep: 'id', pos: { set: shape.dom, js: i } };
-  storeSlots(g, { ...to, offset: `${to.offset} + ${i} * ${shape.elem.size}`, shape: shape.elem }, e.body, g.bind(inner, sym, element));
-  const { out } = ctx.block;
-  out.line(`for (let ${i} = 0; ${i} < ${shape.keys.length}; ${i}++) {\nconst ${key} = ${g.elements(shape.dom)}[${i}];`);
-  out.parts.push(inner.block.out);
-  out.line('}');
+  const inner = g.openLoop(ctx, `for (let ${i} = 0; ${i} < ${shape.keys.length}; ${i}++) {`);
+  store(g.tmp(inner, id(`${g.elements(shape.dom)}[${i}]`)), i, `${i} * ${shape.elem.size}`, inner);
   return true;
 }
 
@@ -118,9 +102,9 @@ function storeRecord(g: Gen, to: Path, e: XOf<'record'>, ctx: Ctx): boolean {
   if (shape.k !== 'rec' || shape.fields.length !== e.fields.length) return false;
   const values = new Map(e.fields.map((f) => [g.heap.str(f.name), f.value] as const));
   if (shape.fields.some((f) => !values.has(f))) return false;
-  for (const { key, elem, offset } of elementsOf(shape)) {
+  for (const [key, field] of partsOfPath(to)) {
     const value = values.get(key);
-    if (value !== undefined) storeSlots(g, { ...to, offset: `${to.offset} + ${offset}`, shape: elem }, value, ctx);
+    if (value !== undefined) storeSlots(g, field, value, ctx);
   }
   return true;
 }
@@ -140,24 +124,14 @@ function storeUpdate(g: Gen, to: Path, u: ExceptUpdate, from: number, ctx: Ctx):
     out.line(`T[${to.offset}] = ${genUpdate(g, old, u, from, ctx)};`);
     return;
   }
+  const key = selectorKey(g, selector, ctx);
+  const warning = (): string => `unchanged(${g.toId(key)}, ${g.loc(u.loc)});`;
   if (shape.k === 'rec') {
-    const key = selector.k === 'field' ? g.heap.str(selector.name) : g.gen(selector.arg, ctx).konst;
-    if (key === undefined || g.heap.kind(key) !== K_STR) throw new LayoutMismatch(to.v.index);
-    const found = elementsOf(shape).find((e) => e.key === key);
-    if (found === undefined) {
-      out.line(`unchanged(${key}, ${g.loc(u.loc)});`);
-      return;
-    }
-    return storeUpdate(g, { ...to, offset: `${to.offset} + ${found.offset}`, shape: found.elem }, u, from + 1, ctx);
+    if (key.konst === undefined || g.heap.kind(key.konst) !== K_STR) throw new LayoutMismatch(to.v.index);
+    const field = partsOfPath(to).get(key.konst);
+    return field === undefined ? out.line(warning()) : storeUpdate(g, field, u, from + 1, ctx);
   }
-  const key: Code =
-    selector.k === 'field'
-      ? { js: String(g.heap.str(selector.name)), rep: 'id', konst: g.heap.str(selector.name) }
-      : g.gen(selector.arg, ctx);
-  const position = g.tmpJs(
-    ctx,
-    positionOf(g, shape, key, ctx, (id) => `H.posIn(${shape.dom}, ${id})`),
-  );
+  const position = positionOfKey(g, shape, key, ctx);
   const next: Path = {
     ...to,
     offset: `${to.offset} + ${position}${shape.elem.size === 1 ? '' : ` * ${shape.elem.size}`}`,
@@ -166,5 +140,5 @@ function storeUpdate(g: Gen, to: Path, u: ExceptUpdate, from: number, ctx: Ctx):
   if (/^\d+$/.test(position) || key.pos?.js === position) return storeUpdate(g, next, u, from + 1, ctx);
   const sub = g.branch(ctx);
   storeUpdate(g, next, u, from + 1, sub);
-  out.enclose(`if (${position} >= 0) {`, sub, `} else unchanged(${g.toId(key)}, ${g.loc(u.loc)});`);
+  out.enclose(`if (${position} >= 0) {`, sub, `} else ${warning()}`);
 }

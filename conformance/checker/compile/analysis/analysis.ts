@@ -1,5 +1,5 @@
 /** Static analysis of expressions, such as the variables that they read and their side effects. Results are memoized. */
-import { RecursiveMemo } from '../../common/memo.ts';
+import { getOrCompute, RecursiveMemo } from '../../common/memo.ts';
 import {
   boundBy,
   type Callee,
@@ -10,9 +10,11 @@ import {
   type ParamSym,
   substitutesOf,
   type X,
+  type XOf,
 } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import type { Effects, RunOptions } from '../../semantics/run.ts';
+import { someChild } from './forms.ts';
 import { GrowingMap } from './growing-map.ts';
 
 /** Native operators that read the checker's own state, so their values differ from state to state. */
@@ -31,15 +33,8 @@ const CHANCE: ReadonlySet<string> = new Set([
   'Randomization!RandomSetOfSubsets',
 ]);
 /** Native operators with side effects. */
-const ACTS: ReadonlySet<string> = new Set([
-  'TLC!TLCSet',
-  'TLC!Print',
-  'TLC!PrintT',
-  'TLC!Assert',
-  'TLCExt!AssertError',
-  'TLCExt!PickSuccessor',
-]);
-/** The operators in ACTS that have no visible effect unless they fail. */
+const ACTS: ReadonlySet<string> = new Set(['TLC!TLCSet', 'TLC!Print', 'TLC!PrintT']);
+/** Native operators that have no visible effect unless they fail. */
 const SILENT: ReadonlySet<string> = new Set(['TLC!Assert', 'TLCExt!AssertError', 'TLCExt!PickSuccessor']);
 /** Native operators that start programs. As in TLC, they run at each use, even in a parameterless definition. */
 const STARTS: ReadonlySet<string> = new Set(
@@ -122,8 +117,8 @@ export class Analysis {
 
   /** Whether it is a constant expression without free parameters, so that it has the same value everywhere. */
   isClosedConstant(x: X): boolean {
-    const i = this.info(x);
-    return !i.varies && !i.impure && isClosed(i);
+    const info = this.info(x);
+    return !info.varies && !info.impure && isClosed(info);
   }
 
   /** Whether its value depends only on its parameters and local definitions. */
@@ -368,7 +363,7 @@ export class Analysis {
     }
   }
 
-  private callForces(x: X & { readonly k: 'call' }, p: ParamSym): boolean {
+  private callForces(x: XOf<'call'>, p: ParamSym): boolean {
     const t = x.op;
     if (t.k !== 'op' || t.native?.startsWith('TLC!') === true) return false;
     const strict = t.native === undefined ? this.strictParams(t) : undefined;
@@ -377,11 +372,8 @@ export class Analysis {
 
   /** Whether `f[x \in S] == e` uses f in e. */
   isSelfRecursive(op: OpSym): boolean {
-    const known = this.selfRecursive.get(op);
-    if (known !== undefined) return known;
-    const out = op.body?.k === 'fcn' && callsIn(op.body.body, op);
-    this.selfRecursive.set(op, out);
-    return out;
+    const callsIt = (x: X): boolean => (x.k === 'call' && x.op === op) || someChild(x, callsIt);
+    return getOrCompute(this.selfRecursive, op, () => op.body?.k === 'fcn' && callsIt(op.body.body));
   }
 }
 
@@ -401,8 +393,8 @@ function addNative(native: string, out: Gathering, model: Model): void {
   out.varies ||= READS_RUN.has(native) || STARTS.has(native);
   out.run ||= READS_RUN.has(native) || CHANCE.has(native) || native === 'TLC!TLCSet' || STARTS.has(native) || WRITES.has(native);
   out.run ||= READS_FILES.has(native) && hasEffects(model);
-  out.impure ||= out.run || ACTS.has(native);
-  out.shows ||= out.run || (ACTS.has(native) && !SILENT.has(native));
+  out.impure ||= out.run || ACTS.has(native) || SILENT.has(native);
+  out.shows ||= out.run || ACTS.has(native);
 }
 
 function merge(into: Gathering, i: Info): void {
@@ -418,15 +410,6 @@ function merge(into: Gathering, i: Info): void {
 
 function isClosed({ params, locals }: Info): boolean {
   return params.size + locals.size === 0;
-}
-
-function callsIn(x: X, op: OpSym): boolean {
-  if (x.k === 'call' && x.op === op) return true;
-  let found = false;
-  forEachChild(x, (c) => {
-    found ||= callsIn(c, op);
-  });
-  return found;
 }
 
 export function isAction(x: X): boolean {
@@ -451,9 +434,7 @@ export function usesChance(model: Model): boolean {
 export function hasEffects(model: Model): boolean {
   // Without permission, these operators fail before they have an effect.
   if (model.run.outside?.effects === undefined) return false;
-  const known = effectful.get(model.run) ?? uses(model, (_x, native) => WRITES.has(native) || STARTS.has(native));
-  effectful.set(model.run, known);
-  return known;
+  return getOrCompute(effectful, model.run, () => uses(model, (_x, native) => WRITES.has(native) || STARTS.has(native)));
 }
 
 /** Whether evaluating a constraint has a visible effect on registers, files or printed output. */

@@ -1,4 +1,6 @@
 /** How much code an expression becomes if every definition and every argument is inlined wherever it is used. */
+
+import { getOrCompute } from '../../common/memo.ts';
 import { forEachChild, type OpSym, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
 import { type Analysis, isAction } from './analysis.ts';
 
@@ -66,8 +68,7 @@ export class Weights {
 
   private useIn(x: X, param: ParamSym): Use {
     if (!this.analysis.mentions(x, param)) return UNUSED;
-    const known = this.uses.get(param) ?? new Map<X, Use>();
-    this.uses.set(param, known);
+    const known = getOrCompute(this.uses, param, () => new Map());
     const before = known.get(x);
     if (before !== undefined) return before;
     known.set(x, { count: 1, isPrimed: this.analysis.hasPrime(x) });
@@ -102,7 +103,5 @@ const shared = new WeakMap<Analysis, Weights>();
 
 /** The weights that all users of an analysis share. */
 export function weightsOf(analysis: Analysis): Weights {
-  const weights = shared.get(analysis) ?? new Weights(analysis);
-  shared.set(analysis, weights);
-  return weights;
+  return getOrCompute(shared, analysis, () => new Weights(analysis));
 }

@@ -1,11 +1,12 @@
 /** Equations about parts of the state, decided slot by slot without building their values. Equal values have equal ids. */
 import type { Loc } from '../../common/errors.ts';
 import type { ExceptUpdate, X } from '../../semantics/ir.ts';
-import { type Code, type Ctx, konst } from '../generator/code.ts';
+import type { Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
-import { keysOf, type Path, pathOf, positionOf, readPath, segmentMethod, segmentName, shapeKey, slotsOf } from '../generator/state.ts';
-import { genUpdate } from './functions.ts';
+import { keysOf, type Path, pathOf, positionOfKey, readPath, segmentMethod, segmentName, slotsOf } from '../generator/state.ts';
+import { shapeKey } from '../runtime/layout.ts';
+import { genUpdate, selectorKey } from './functions.ts';
 
 /** @returns JavaScript for `a = b`, or undefined if the values have to be built */
 export function equalInPlace(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc): string | undefined {
@@ -41,11 +42,8 @@ function sameAsUpdate(g: Gen, next: Path, u: ExceptUpdate, from: number, ctx: Ct
     const value = genUpdate(g, old, u, from, ctx);
     return g.at(loc, `H.eq(${readPath(g, next).js}, ${value})`);
   }
-  const key: Code = selector.k === 'field' ? konst(g.heap.str(selector.name)) : g.tmp(ctx, g.gen(selector.arg, ctx));
-  const position = g.tmpJs(
-    ctx,
-    positionOf(g, shape, key, ctx, (id) => `H.posIn(${shape.dom}, ${id})`),
-  );
+  const key = g.tmp(ctx, selectorKey(g, selector, ctx));
+  const position = positionOfKey(g, shape, key, ctx);
   const { size } = shape.elem;
   const inside = g.branch(ctx);
   const before = g.tmpJs(inside, `${position} * ${size}`);
@@ -53,11 +51,7 @@ function sameAsUpdate(g: Gen, next: Path, u: ExceptUpdate, from: number, ctx: Ct
   const others = `Z.isUnchanged(${offset}, ${before}) && Z.isUnchanged(${offset} + ${before} + ${size}, ${shape.size - size} - ${before})`;
   const same = g.name('b');
   const outside = `unchanged(${g.toId(key)}, ${g.loc(u.loc)}); ${same} = Z.isUnchanged(${offset}, ${shape.size});`;
-  ctx.block.out.parts.push(
-    `let ${same};\nif (${position} >= 0) {`,
-    inside.block.out,
-    `${same} = ${others} && ${element};\n} else { ${outside} }`,
-  );
+  ctx.block.out.enclose(`let ${same};\nif (${position} >= 0) {`, inside, `${same} = ${others} && ${element};\n} else { ${outside} }`);
   return same;
 }
 

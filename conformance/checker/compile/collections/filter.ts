@@ -7,13 +7,14 @@ import type { ParamSym, X } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
 import { Heap } from '../../values/heap.ts';
 import { readsState } from '../generator/arguments.ts';
-import type { Code, Ctx } from '../generator/code.ts';
+import type { At, Code, Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
-import { inlinedCall } from '../generator/names.ts';
-import { type At, declare, outlineAll } from '../generator/outline.ts';
+import { conjunctsOf, inlinedCall } from '../generator/names.ts';
+import { declare, outlineAll } from '../generator/outline.ts';
 import type { Path } from '../generator/state.ts';
+import type { Buffers } from '../runtime/buffers.ts';
 import { Numbering } from '../runtime/numbering.ts';
-import { type Reads, Source } from '../runtime/reads.ts';
+import { Source } from '../runtime/reads.ts';
 import type { Segment } from '../runtime/segment.ts';
 import { attempt } from '../runtime/tentative.ts';
 
@@ -26,9 +27,7 @@ const FAILS = 2;
 
 /** The messages that pass a test with certain arguments. */
 interface Selection {
-  readonly a: number;
-  readonly b: number;
-  readonly c: number;
+  readonly test: (key: number) => boolean;
   /** By the ordinal of the message. */
   results: Uint8Array;
   /** The id of the list of passing messages. It is valid for the state numbered `state`. */
@@ -40,7 +39,7 @@ class Filter {
   /** Set by the generated code. */
   test: (key: number, a: number, b: number, c: number) => boolean = () => true;
   private readonly model: Model;
-  private readonly states: { readonly reads: Reads; readonly es: number; readonly et: number };
+  private readonly states: Buffers;
   private readonly segment: Segment;
   private readonly isNext: boolean;
   private readonly arity: number;
@@ -52,7 +51,7 @@ class Filter {
   /** How many more results may be stored. */
   private room: number;
 
-  constructor(model: Model, states: Filter['states'], segment: Segment, isNext: boolean, arity: number) {
+  constructor(model: Model, states: Buffers, segment: Segment, isNext: boolean, arity: number) {
     this.model = model;
     this.states = states;
     this.segment = segment;
@@ -81,9 +80,10 @@ class Filter {
   /** The position of the next message that may pass, or -1. */
   next(selection: number, from: number): number {
     const { segment, isNext } = this;
-    const n = isNext ? segment.list() : segment.sn;
+    const elements = segment.elements(isNext);
+    const n = elements.count;
     if (selection < 0) return from < n ? from : -1;
-    const ordinals = segment.ordinalsOf(isNext);
+    const ordinals = segment.ordinalsOf(elements);
     const chosen = objectAt(this.selections, selection);
     for (let i = from; i < n; i++) {
       const { results } = chosen;
@@ -96,16 +96,17 @@ class Filter {
   }
 
   private add(number: number, a: number, b: number, c: number): number {
-    const selection = this.selections.push({ a, b, c, results: new Uint8Array(0), list: -1, state: -1 }) - 1;
+    const test = (key: number): boolean => this.test(key, a, b, c);
+    const selection = this.selections.push({ test, results: new Uint8Array(0), list: -1, state: -1 }) - 1;
     this.positions[number] = selection;
     return selection;
   }
 
   private result(chosen: Selection, position: number, ordinal: number): number {
     const { segment } = this;
-    const key = segment.keyOf((this.isNext ? segment.t : segment.s)[position] as number);
+    const key = segment.keyOf(segment.elements(this.isNext).items[position] as number);
     // If the test is abandoned, the loop repeats it when it gets to this message.
-    const result = attempt(this.model, () => this.test(key, chosen.a, chosen.b, chosen.c)) === false ? FAILS : PASSES;
+    const result = attempt(this.model, () => chosen.test(key)) === false ? FAILS : PASSES;
     const { length } = chosen.results;
     if (ordinal >= length && 2 * ordinal < this.room) {
       const larger = new Uint8Array(2 * ordinal + 16);
@@ -122,18 +123,18 @@ class Filter {
     const { segment, states, isNext } = this;
     const chosen = objectAt(this.selections, selection);
     // The numbers start again when the current state changes.
-    const state = isNext ? states.es + states.et : states.es;
+    const state = isNext ? states.currentVersion + states.nextVersion : states.currentVersion;
     if (chosen.state === state) return chosen.list;
     let list = 0;
     for (let i = this.next(selection, 0); i >= 0; i = this.next(selection, i + 1))
-      list = segment.lists.of(list, segment.keyOf((isNext ? segment.t : segment.s)[i] as number));
+      list = segment.lists.of(list, segment.keyOf(segment.elements(isNext).items[i] as number));
     chosen.list = list;
     chosen.state = state;
     return list;
   }
 }
 
-/** A loop may skip each element `sym` for which `formula` is false. With `isPremise`, `formula` is an implication, and its left side decides. */
+/** A loop may skip each element `sym` for which `formula` is false. With `isPremise`, its premise decides (see `conjunctsOf`). */
 export interface Wanted {
   readonly sym: ParamSym;
   readonly formula: X;
@@ -148,7 +149,7 @@ export function filtered(g: Gen, p: Path, wanted: Wanted, position: string, ctx:
   const element: Code = { js: g.name('e'), rep: 'id' };
   const start = { x: wanted.formula, ctx: g.bind({ ...ctx, env: wanted.ctx.env, mode: wanted.ctx.mode }, wanted.sym, element) };
   const tests: At[] = [];
-  for (const at of conjunctsOf(g, start, wanted.isPremise === true)) {
+  for (const at of conjunctsOf(start, wanted.isPremise === true, (call) => inlinedCall(g, call.x, call.ctx))) {
     if (tests.length === MAX_CONJUNCTS || readsState(g.analysis, at.x, at.ctx.env) || g.analysis.shows(at.x)) break;
     tests.push(at);
   }
@@ -163,14 +164,4 @@ export function filtered(g: Gen, p: Path, wanted: Wanted, position: string, ctx:
     return { first: `${filter}.next(${selection}, 0)`, next: `${filter}.next(${selection}, ${position} + 1)` };
   }
   return undefined;
-}
-
-function* conjunctsOf(g: Gen, { x, ctx }: At, isPremise: boolean): Generator<At> {
-  const call = inlinedCall(g, x, ctx);
-  const [premise] = x.k === 'prim' && x.op === '=>' ? x.args : [];
-  if (call !== undefined) yield* conjunctsOf(g, call, isPremise);
-  else if (isPremise && premise !== undefined) yield* conjunctsOf(g, { x: premise, ctx }, false);
-  else if (isPremise) return;
-  else if (x.k === 'prim' && x.op === '/\\') for (const y of x.args) yield* conjunctsOf(g, { x: y, ctx }, false);
-  else yield { x, ctx };
 }

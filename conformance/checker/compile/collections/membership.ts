@@ -1,15 +1,17 @@
 /** Membership in a set that is known while compiling. */
+
+import { getOrCompute } from '../../common/memo.ts';
 import type { X } from '../../semantics/ir.ts';
-import { type Heap, K_MODEL, K_SET, K_STR, L_FCNSET, L_INT, L_NAT, L_PROD, L_RECSET, L_SEQ, L_SUBSET } from '../../values/heap.ts';
+import { type Heap, K_MODEL, K_SET, K_STR, L_INT, L_NAT, L_SUBSET } from '../../values/heap.ts';
+import { elementsOf } from '../../values/sets.ts';
+import { boundsOfInterval } from '../analysis/forms.ts';
 import { bool, type Code, type Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 
 /** Compiles `x \in a..b` for constant bounds, without listing the interval. */
 function memberOfInterval(g: Gen, e: Code, set: X, ctx: Ctx): Code | undefined {
-  const { x } = unfold(g, set, ctx);
-  if (x.k !== 'call' || x.op.k !== 'op' || x.op.native !== 'Naturals!..') return undefined;
-  const [a, b] = x.args.map((one) => (one.k === 'opArg' ? undefined : g.constantOf(one)));
+  const [a, b] = boundsOfInterval(unfold(g, set, ctx).x)?.map((bound) => g.constantOf(bound)) ?? [];
   if (a === undefined || b === undefined || (a & b & 1) === 0) return undefined;
   if (e.rep === 'int') return bool(`(${e.js} >= ${a >> 1} && ${e.js} <= ${b >> 1})`);
   const id = g.tmpJs(ctx, g.toPart(e));
@@ -55,19 +57,16 @@ export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Cod
   if (e.rep === 'int' && kind === L_INT) return bool('true');
   const id = g.toPart(e);
   if (kind === K_SET) {
-    const n = heap.size(set);
-    const elements = Array.from({ length: n }, (_, i) => heap.elem(set, i));
+    const elements = elementsOf(heap, set);
     const scalar = elements.every((v) => (v & 1) === 1 || heap.kind(v) === K_STR || heap.kind(v) === K_MODEL || heap.isBool(v));
-    if (scalar && n <= g.thresholds.unrolled) {
+    if (scalar && elements.length <= g.thresholds.unrolled) {
       const listed = written(g, x);
       const has = listed === undefined ? `H.has(${set}, ${id})` : `among(${listed}, ${id})`;
       return bool(isOneOf(heap, id, elements, g.at(loc, has)));
     }
   }
-  const structured = kind === L_SUBSET || kind === L_FCNSET || kind === L_RECSET || kind === L_PROD || kind === L_SEQ || kind >= L_SEQ;
-  if (!structured && kind !== K_SET) return bool(g.at(loc, `H.has(${set}, ${id})`));
+  if (kind < L_SUBSET && kind !== K_SET) return bool(g.at(loc, `H.has(${set}, ${id})`));
   // The same values are tested again and again (messages, logs): the answer is kept for each id.
-  const cache = g.functions.get(`member/${set}`) ?? g.ref('M', { bits: new Uint8Array(1024) });
-  g.functions.set(`member/${set}`, cache);
+  const cache = getOrCompute(g.functions, `member/${set}`, () => g.ref('M', { bits: new Uint8Array(1024) }));
   return bool(g.at(loc, `inConst(${cache}, ${set}, ${id})`));
 }

@@ -3,19 +3,20 @@ import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import { type Arg, bodyOf, type Callee, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
 import { NONE, TRUE } from '../../values/heap.ts';
+import { prim, unchangedOf } from '../analysis/forms.ts';
 import { equalInPlace } from '../collections/compare.ts';
 import { isOneOf } from '../collections/membership.ts';
+import { shortCircuit } from '../collections/sets.ts';
 import { anyChanged } from '../generator/arguments.ts';
 import { force } from '../generator/closures.ts';
-import { type Binding, bool, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from '../generator/code.ts';
-import { armsOf, overArms } from '../generator/flat.ts';
+import { type Binding, bool, type Code, type Ctx, type Env, id, konst, lookup, type Placeholder } from '../generator/code.ts';
+import { type Arms, armsOf, overArms } from '../generator/flat.ts';
 import type { Gen, Handlers } from '../generator/gen.ts';
 import { callLarge, isLargeCall } from '../generator/large.ts';
 import { bindArgs, unfold } from '../generator/names.ts';
 import { outlined } from '../generator/outline.ts';
 import { isShared, pathOf, readVariable } from '../generator/state.ts';
 import { NATIVES } from '../natives/natives.ts';
-import { shared } from '../natives/support.ts';
 import { rememberedCall } from '../passes/pure-calls.ts';
 import { Source } from '../runtime/reads.ts';
 import { attempt } from '../runtime/tentative.ts';
@@ -30,16 +31,8 @@ function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
     const sub = acc === unit ? ctx : g.branch(ctx);
     const part = nth(args, i);
     const c = (and ? undefined : outlined(g, part, sub)) ?? g.bool(part, sub);
-    if (acc === unit) {
-      acc = c;
-    } else if (sub.block.out.empty) {
-      acc = c === unit ? acc : `(${acc} ${and ? '&&' : '||'} ${c})`;
-    } else {
-      const t = g.name('b');
-      // The next operand runs only if the result is still undecided.
-      ctx.block.out.enclose(`let ${t} = ${acc};\nif (${and ? t : `!${t}`}) {`, sub, `${t} = ${c};\n}`);
-      acc = t;
-    }
+    if (acc === unit) acc = c;
+    else if (c !== unit || !sub.block.out.empty) acc = shortCircuit(g, acc, sub, c, ctx, and ? '&&' : '||').js;
     if (acc === zero) return bool(zero);
   }
   return bool(acc);
@@ -51,60 +44,47 @@ function meet(codes: readonly Code[]): Code['rep'] {
   return first !== undefined && codes.every((c) => c.rep === first.rep) ? first.rep : 'id';
 }
 
-/** Compiles IF and CASE. If no arm applies and there is no `otherwise`, `noArm` emits the error. */
-function genConditional(
-  g: Gen,
-  arms: readonly { guard: X; value: X }[],
-  otherwise: X | undefined,
-  noArm: (ctx: Ctx) => Code,
-  ctx: Ctx,
-): Code {
-  if (arms.length > g.thresholds.nestedArms) return genArms(g, arms, otherwise, noArm, ctx);
+/** Compiles the value of an arm. It gets undefined if no arm applies. */
+type Take = (value: X | undefined, ctx: Ctx) => Code;
+
+function genCase(g: Gen, x: XOf<'if' | 'case'>, ctx: Ctx): Code {
+  const none = (x.k === 'case' ? x.none : undefined) ?? 'No condition of this CASE is true, and it has no OTHER';
+  const take: Take = (value, at) => (value === undefined ? g.fail(at, none, x.loc) : g.gen(value, at));
+  return genConditional(g, x.k === 'if' ? armsOf(x) : x, take, ctx);
+}
+
+function genConditional(g: Gen, { arms, other }: Arms, take: Take, ctx: Ctx): Code {
+  if (arms.length > g.thresholds.nestedArms) return genArms(g, { arms, other }, take, ctx);
   const [arm, ...rest] = arms;
-  if (arm === undefined) return otherwise === undefined ? noArm(ctx) : g.gen(otherwise, ctx);
+  if (arm === undefined) return take(other, ctx);
   const cond = g.bool(arm.guard, ctx);
   if (cond === 'true') return g.gen(arm.value, ctx);
-  if (cond === 'false') return genConditional(g, rest, otherwise, noArm, ctx);
+  if (cond === 'false') return genConditional(g, { arms: rest, other }, take, ctx);
   const yes = g.branch(ctx);
   const no = g.branch(ctx);
   const a = g.gen(arm.value, yes);
-  const b = genConditional(g, rest, otherwise, noArm, no);
+  const b = genConditional(g, { arms: rest, other }, take, no);
   const rep = meet([a, b]);
-  const lazy = rep === 'id' && ((a.lazy ?? false) || (b.lazy ?? false));
-  const text = (c: Code): string => (rep === 'id' && c.rep !== 'id' ? g.toId(c) : c.js);
-  const marks = lazy ? { lazy } : {};
-  if (yes.block.out.empty && no.block.out.empty) return { js: `(${cond} ? ${text(a)} : ${text(b)})`, rep, ...marks };
+  const lazy = rep === 'id' && (a.lazy || b.lazy);
+  const text = (c: Code): string => (rep === 'id' ? g.toAny(c) : c.js);
+  if (yes.block.out.empty && no.block.out.empty) return { js: `(${cond} ? ${text(a)} : ${text(b)})`, rep, lazy };
   const t = g.name('v');
-  const { out } = ctx.block;
-  out.line(`let ${t};\nif (${cond}) {`);
-  out.parts.push(yes.block.out);
-  out.line(`${t} = ${text(a)};\n} else {`);
-  out.parts.push(no.block.out);
-  out.line(`${t} = ${text(b)};\n}`);
-  return { js: t, rep, ...marks };
+  ctx.block.out.enclose(`let ${t};\nif (${cond}) {`, yes, `${t} = ${text(a)};\n}`);
+  ctx.block.out.enclose('else {', no, `${t} = ${text(b)};\n}`);
+  return { js: t, rep, lazy };
 }
 
 /** Like `genConditional`, but without nesting, for many arms. */
-function genArms(g: Gen, arms: XOf<'case'>['arms'], otherwise: X | undefined, noArm: (ctx: Ctx) => Code, ctx: Ctx): Code {
+function genArms(g: Gen, arms: Arms, take: Take, ctx: Ctx): Code {
   const t = g.name('v');
   const ends: { readonly code: Code; readonly slot: Placeholder }[] = [];
   ctx.block.out.line(`let ${t};`);
-  overArms(g, { arms, other: otherwise }, ctx, (value, inner) => {
-    ends.push({ code: value === undefined ? noArm(inner) : g.gen(value, inner), slot: inner.block.out.placeholder() });
+  overArms(g, arms, ctx, (value, inner) => {
+    ends.push({ code: take(value, inner), slot: inner.block.out.placeholder() });
   });
   const rep = meet(ends.map(({ code }) => code));
   for (const { code, slot } of ends) slot.text = `${t} = ${rep === code.rep ? code.js : g.toId(code)};`;
-  return { js: t, rep, ...(ends.some(({ code }) => code.lazy === true) ? { lazy: true } : {}) };
-}
-
-export function genIf(g: Gen, x: XOf<'if'>, ctx: Ctx): Code {
-  const { arms, other } = armsOf(x);
-  return genConditional(g, arms, other, () => konst(0), ctx);
-}
-
-export function genCase(g: Gen, x: XOf<'case'>, ctx: Ctx): Code {
-  const none = x.none ?? 'No condition of this CASE is true, and it has no OTHER';
-  return genConditional(g, x.arms, x.other, (c) => g.fail(c, none, x.loc), ctx);
+  return { js: t, rep, lazy: ends.some(({ code }) => code.lazy) };
 }
 
 /** Compiles `a = b`. As in TLC, comparing values of different types is an error. */
@@ -113,15 +93,14 @@ export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
   if (inPlace !== undefined) return bool(inPlace);
   const ca = g.gen(a, ctx);
   const cb = g.gen(b, ctx);
-  if (ca.rep === 'bool' && cb.rep === 'bool') return bool(`(${ca.js} === ${cb.js})`);
-  if (ca.rep === 'int' && cb.rep === 'int') return bool(`(${ca.js} === ${cb.js})`);
+  if (ca.rep === cb.rep && ca.rep !== 'id') return bool(`(${ca.js} === ${cb.js})`);
   const smallInt = (c: Code): boolean => c.konst !== undefined && (c.konst & 1) === 1;
   if (ca.rep === 'int' && smallInt(cb)) return bool(`(${ca.js} === ${(cb.konst ?? 0) >> 1})`);
   if (cb.rep === 'int' && smallInt(ca)) return bool(`(${cb.js} === ${(ca.konst ?? 0) >> 1})`);
   // Sets that cannot be enumerated can still be compared with one another (Nat = Int, SUBSET Nat = SUBSET Nat).
   const operand = (c: Code): string => (c.lazy === true || (c.konst !== undefined && !g.heap.isSettled(c.konst)) ? c.js : g.toId(c));
-  const ta = g.tmp(ctx, { js: operand(ca), rep: 'id' }).js;
-  const tb = g.tmp(ctx, { js: operand(cb), rep: 'id' }).js;
+  const ta = g.tmpJs(ctx, operand(ca));
+  const tb = g.tmpJs(ctx, operand(cb));
   const compare = g.at(loc, `H.eq(${ta}, ${tb})`);
   const [k, other] = ca.konst === undefined ? [cb.konst, ta] : [ca.konst, tb];
   return bool(k === undefined ? `(${ta} === ${tb} || ${compare})` : isOneOf(g.heap, other, [k], compare));
@@ -150,9 +129,8 @@ export const LOGIC: Readonly<Record<string, (g: Gen, x: XOf<'prim'>, ctx: Ctx) =
 
 /** `UNCHANGED e` as a predicate. */
 export function genUnchanged(g: Gen, x: X, ctx: Ctx): Code {
-  const { x: e, ctx: at } = unfold(g, x, ctx);
-  const here: Ctx = { ...at, block: ctx.block };
-  const next: X = { k: 'prim', op: "'", args: [e], loc: e.loc };
+  const { x: e, ctx: here } = unfold(g, x, ctx);
+  const next = prim("'", [e]);
   const slot = e.k === 'ref' && here.frozen && here.mode === 'S' ? pathOf(g, e, here) : undefined;
   if (slot?.shape.k === 'atom' && slot.isRecorded) {
     // A cache then depends on the two values only if they differ.
@@ -160,12 +138,8 @@ export function genUnchanged(g: Gen, x: X, ctx: Ctx): Code {
     return bool(`(Z.isUnchanged(${slot.offset}, 1) || ${g.at(e.loc, `H.eq(${values})`)})`);
   }
   if (e.k !== 'tuple') return genEq(g, next, e, here);
-  return genChain(
-    g,
-    e.items.map((i): X => ({ k: 'prim', op: 'UNCHANGED', args: [i], loc: i.loc })),
-    here,
-    true,
-  );
+  const parts = e.items.map((item) => unchangedOf(item));
+  return genChain(g, parts, here, true);
 }
 
 export function arg(x: XOf<'prim'>, i: number): X {
@@ -236,26 +210,20 @@ export function drawn(g: Gen, op: OpSym): number | undefined {
  */
 function sharedFunction(g: Gen, op: OpSym, ctx: Ctx): Code | undefined {
   if (!isShared(g, op, ctx) || op.body === undefined) return undefined;
-  const key = `${g.opKey(op)}/${ctx.mode}`;
-  let name = g.functions.get(key);
-  if (name === undefined) {
-    name = g.name('f');
-    g.functions.set(key, name);
+  const key = `shared/${g.ordinal(op)}/${ctx.mode}`;
+  const name = g.declareOnce(key, 'f', (f) => {
     const inner = { ...g.root(ctx.mode, true), unrecorded: true };
-    const code = g.gen(op.body, inner);
-    g.functions.set(`${key}/rep`, code.rep);
-    g.functions.set(`${key}/lazy`, String(code.lazy ?? false));
+    const code = g.gen(bodyOf(op), inner);
+    g.calls.set(key, { js: `${f}()`, rep: code.rep, lazy: code.lazy });
     const before = ctx.mode === 'T' ? sharedFunction(g, op, { ...ctx, mode: 'S' }) : undefined;
-    const stamp = ctx.mode === 'S' ? 'Z.es' : 'Z.et';
-    const keep = (js: string): string => `${name}v = ${js}; ${name}e = ${stamp}; return ${name}v;`;
-    const skip = before === undefined ? '' : `if (!(${anyChanged(g, op.body)})) { ${keep(before.js)} }`;
-    const asked = asQuestion(g, name, code.rep, stamp);
-    const head = `var ${name}e = -1, ${name}v;\nfunction ${name}() {\n${asked}if (${name}e === ${stamp}) return ${name}v;\n${skip}`;
-    g.link.globals.parts.push(head, inner.block.out, `${keep(code.js)}\n}`);
-  }
-  const known = g.functions.get(`${key}/rep`);
-  const rep: Code['rep'] = known === 'int' || known === 'bool' ? known : 'id';
-  return { js: `${name}()`, rep, ...(g.functions.get(`${key}/lazy`) === 'true' ? { lazy: true } : {}) };
+    const stamp = ctx.mode === 'S' ? 'Z.currentVersion' : 'Z.nextVersion';
+    const keep = (js: string): string => `${f}v = ${js}; ${f}e = ${stamp}; return ${f}v;`;
+    const skip = before === undefined ? '' : `if (!(${anyChanged(g, bodyOf(op))})) { ${keep(before.js)} }`;
+    const asked = asQuestion(g, f, code.rep, stamp);
+    const head = `var ${f}e = -1, ${f}v;\nfunction ${f}() {\n${asked}if (${f}e === ${stamp}) return ${f}v;\n${skip}`;
+    g.link.globals.enclose(head, inner, `${keep(code.js)}\n}`);
+  });
+  return g.calls.get(key) ?? id(`${name}()`);
 }
 
 /** A statement that records the value of a shared definition as one read. Caches then depend on that value, and not on what it is made of. */
@@ -263,15 +231,11 @@ function asQuestion(g: Gen, name: string, rep: Code['rep'], stamp: string): stri
   if (g.cache === undefined) return '';
   const source = g.name('Q');
   const value = g.toId({ js: `${name}()`, rep });
-  const first = `${shared(g, 'attempt', attempt)}(${shared(g, 'model', g.model)}, () => ${value})`;
+  const first = `${g.shared(attempt)}(${g.shared(g.model)}, () => ${value})`;
   // One attempt for each state, or a chain of failing definitions would take exponential time.
   const answer = `${name}e === ${stamp} ? ${value} : ${source}e === ${stamp} ? ${NONE} : (${source}e = ${stamp}, ${first})`;
-  g.link.globals.line(`var ${source}e = -1, ${source} = new ${shared(g, 'Source', Source)}(() => ${answer});`);
+  g.link.globals.line(`var ${source}e = -1, ${source} = new ${g.shared(Source)}(() => ${answer});`);
   return `if (L.isOn && L.ask(${source}, 0) === ${NONE}) L.giveUp();\n`;
-}
-
-export function genLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Code {
-  return g.gen(x.body, bindLet(g, x, ctx));
 }
 
 /** Binds the definitions of a LET. RECURSIVE ones come first, because the others may use them before their definition. */
@@ -292,14 +256,14 @@ function localBinding(g: Gen, d: OpSym, env: Env | undefined, ctx: Ctx): Binding
 }
 
 export const CONTROL: Handlers<'num' | 'str' | 'bool' | 'if' | 'case' | 'let' | 'ref' | 'call'> = {
-  num: (g, x, ctx) => genNumber(g, x, ctx),
+  num: genNumber,
   str: (g, x) => konst(g.heap.str(x.value)),
   bool: (_g, x) => ({ js: x.value ? 'true' : 'false', rep: 'bool', konst: x.value ? TRUE : 0 }),
-  if: (g, x, ctx) => genIf(g, x, ctx),
-  case: (g, x, ctx) => genCase(g, x, ctx),
-  let: (g, x, ctx) => genLet(g, x, ctx),
-  ref: (g, x, ctx) => genRef(g, x, ctx),
-  call: (g, x, ctx) => genCall(g, x, ctx),
+  if: genCase,
+  case: genCase,
+  let: (g, x, ctx) => g.gen(x.body, bindLet(g, x, ctx)),
+  ref: genRef,
+  call: genCall,
 };
 
 /** Numbers beyond 32 bits are refused as TLC refuses them. */

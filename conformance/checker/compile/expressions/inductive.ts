@@ -2,9 +2,9 @@
  * Checks invariants incrementally, given that they held in the previous state. A conjunct is skipped if the step changed nothing that it reads. `P(m)` is
  * skipped for an old message m if P reads nothing else that changed.
  */
-import type { Binder, X, XOf } from '../../semantics/ir.ts';
+import type { X, XOf } from '../../semantics/ir.ts';
 import type { Wanted } from '../collections/filter.ts';
-import { bindElement, forEach, memberOf, memberOfSegment, openLoop } from '../collections/sets.ts';
+import { bindElement, forEach, memberOf, overSegment } from '../collections/sets.ts';
 import { anyChanged } from '../generator/arguments.ts';
 import type { Code, Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -55,61 +55,39 @@ class Induction {
   /** Checks `x`, given that it held in the previous state for the same bound values. */
   still(x: X, ctx: Ctx): void {
     const changed = anyChanged(this.g, x, ctx.env);
-    if (changed === 'false') return this.when('Z.isGiven', ctx, (c) => this.all(x, c));
-    this.when(changed, ctx, (c) => (this.copies < MAX_COPIES ? this.parts(x, c) : this.all(x, c)));
+    if (changed === 'false') this.all(x, this.when('Z.isGiven', ctx));
+    else if (this.copies < MAX_COPIES) this.parts(x, this.when(changed, ctx));
+    else this.all(x, this.when(changed, ctx));
   }
 
-  private when(cond: string, ctx: Ctx, body: (ctx: Ctx) => void, otherwise?: (ctx: Ctx) => void): void {
-    const { out } = ctx.block;
-    const block = (write: (ctx: Ctx) => void): void => {
-      const inner = this.g.branch(ctx);
-      write(inner);
-      out.parts.push(inner.block.out);
-    };
-    out.line(`if (${cond}) {`);
-    block(body);
-    if (otherwise !== undefined) {
-      out.line('} else {');
-      this.copies += 1;
-      block(otherwise);
-      this.copies -= 1;
-    }
-    out.line('}');
+  private when(cond: string, ctx: Ctx): Ctx {
+    return this.g.openBranch(ctx, `if (${cond}) {`);
+  }
+
+  /** Writes the ELSE of the latest `when`, which has already written the same formula. */
+  private otherwise(ctx: Ctx, write: (ctx: Ctx) => void): void {
+    this.copies += 1;
+    write(this.g.openBranch(ctx, 'else {'));
+    this.copies -= 1;
   }
 
   private parts(x: X, ctx: Ctx): void {
-    switch (x.k) {
-      case 'prim':
-        return this.primitive(x, ctx);
-      case 'quant':
-        if (x.q === 'A' && x.bounds.every((b) => !b.tuple)) return this.forall(x, x.bounds.flatMap(single), ctx);
-        break;
-      case 'let':
-        return this.still(x.body, bindLet(this.g, x, ctx));
-      case 'call':
-      case 'ref':
-        return this.named(x, ctx);
-      default:
-        break;
-    }
-    this.all(x, ctx);
+    if (x.k === 'prim') this.primitive(x, ctx);
+    else if (x.k === 'quant' && x.q === 'A' && x.bounds.every((b) => !b.tuple)) this.forall(x, ctx);
+    else if (x.k === 'let') this.still(x.body, bindLet(this.g, x, ctx));
+    else if (x.k === 'call' || x.k === 'ref') this.named(x, ctx);
+    else this.all(x, ctx);
   }
 
   private primitive(x: XOf<'prim'>, ctx: Ctx): void {
     const [a, b] = x.args;
     if (x.op === '/\\') return x.args.forEach((y) => this.still(y, ctx));
     if (x.op === '=>' && a !== undefined && b !== undefined && this.divides(b, ctx)) {
-      const test = this.g.bool(a, ctx);
+      const then = this.when(this.g.bool(a, ctx), ctx);
       const changed = anyChanged(this.g, a, ctx.env);
-      return this.when(test, ctx, (c) => {
-        if (changed === 'false') return this.still(b, c);
-        this.when(
-          changed,
-          c,
-          (d) => this.all(b, d),
-          (d) => this.still(b, d),
-        );
-      });
+      if (changed === 'false') return this.still(b, then);
+      this.all(b, this.when(changed, then));
+      return this.otherwise(then, (c) => this.still(b, c));
     }
     if (x.op === '\\subseteq' && a !== undefined && b !== undefined && this.subset(a, b, ctx)) return;
     this.all(x, ctx);
@@ -140,7 +118,7 @@ class Induction {
     const next = follow(g, x, ctx);
     // As a whole it is evaluated once; its parts would be evaluated for each element of the loops around it.
     if (next !== undefined && x.k === 'call' && ctx.block.region !== this.region && g.analysis.loops(next.x)) return this.all(x, ctx);
-    if (next !== undefined) return this.enters(next.x) ? this.still(next.x, { ...next.ctx, block: ctx.block }) : this.all(x, ctx);
+    if (next !== undefined) return this.enters(next.x) ? this.still(next.x, next.ctx) : this.all(x, ctx);
     if (x.k !== 'call') return this.all(x, ctx);
     const { op } = x;
     if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures) return this.all(x, ctx);
@@ -155,15 +133,15 @@ class Induction {
   }
 
   /** Checks `\A`, one binder at a time. */
-  private forall(x: XOf<'quant'>, bounds: readonly Binder[], ctx: Ctx): void {
+  private forall(x: XOf<'quant'>, ctx: Ctx): void {
     // As everywhere the last name is the outermost loop; bound sets do not see the other names.
-    const bound = bounds.at(-1);
+    const bound = x.bounds.at(-1);
     if (bound === undefined) return this.still(x.body, ctx);
     const { g } = this;
-    const more = bounds.slice(0, -1);
+    const more = x.bounds.slice(0, -1);
     const rest: X = more.length === 0 ? x.body : { ...x, bounds: more };
     const at = unfold(g, bound.set, ctx);
-    const path = keysOf(g, at.x, { ...at.ctx, block: ctx.block });
+    const path = keysOf(g, at.x, at.ctx);
     const element = (e: Code, inner: Ctx): Ctx => bindElement(g, bound, e, { ...inner, env: ctx.env });
     if (path?.buffer === 'T') {
       const old = anyChanged(g, rest, ctx.env) === 'false' ? undefined : (e: Code, inner: Ctx) => this.still(rest, element(e, inner));
@@ -174,21 +152,16 @@ class Induction {
     const loop = (c: Ctx): void => forEach(g, bound.set, c, (e, inner) => this.still(rest, element(e, inner)));
     const changed = anyChanged(g, bound.set, ctx.env);
     if (changed === 'false') return loop(ctx);
-    this.when(changed, ctx, (c) => this.all({ ...x, bounds }, c), loop);
+    this.all(x, this.when(changed, ctx));
+    this.otherwise(ctx, loop);
   }
 
   /** Runs `added` for the elements of a set variable that were not in it before, and `old` for the others. */
   private overNew(p: Path, ctx: Ctx, added: (e: Code, ctx: Ctx) => void, old?: (e: Code, ctx: Ctx) => void, wanted?: Wanted): void {
-    const { g } = this;
-    const e = openLoop(g, p, ctx, { wanted });
-    const inner = g.loop(ctx);
-    const element = memberOfSegment(p.v.index, e, inner);
-    this.when(`Z.isGiven || ${segmentName(p.v.index)}.isAdded(${e})`, inner, (c) => added(element, c), old && ((c) => old(element, c)));
-    ctx.block.out.parts.push(inner.block.out, '}');
+    const each = (element: Code, inner: Ctx): void => {
+      added(element, this.when(`Z.isGiven || ${segmentName(p.v.index)}.isAdded(${element.js})`, inner));
+      if (old !== undefined) this.otherwise(inner, (c) => old(element, c));
+    };
+    overSegment(this.g, p, ctx, each, { wanted });
   }
-}
-
-/** One binder for each name. */
-function single(b: Binder): readonly Binder[] {
-  return b.syms.map((s) => ({ ...b, syms: [s] }));
 }

@@ -5,11 +5,13 @@
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import { type Arg, bodyOf, type OpArg, type OpSym, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
+import { asExpression } from '../../semantics/unfolding.ts';
+import { parameterAt } from '../analysis/forms.ts';
 import { deferFunction, genEndlessFunction, isEndless, tabulate, withArgument } from '../collections/functions.ts';
 import { primed, readsState } from '../generator/arguments.ts';
-import { assignedKey, type Binding, type Code, type Ctx, type Env, lookup, NO_CACHES } from '../generator/code.ts';
+import { assignedKey, type Binding, type Code, type Ctx, closureAt, type Env, lookup, NO_CACHES } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
-import { lazily } from '../generator/large.ts';
+import { lazily, stampOf } from '../generator/large.ts';
 import { RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
 import { readsAll } from '../generator/state.ts';
 import { isPureOperator, remembered } from '../passes/pure-calls.ts';
@@ -40,28 +42,25 @@ function variant(
   const readsNext = varies && (ctx.mode === 'T' || hasPrimedBody(g, op, env));
   const inEpoch = readsNext && !ctx.frozen;
   const { mode, frozen } = varies ? ctx : ({ mode: 'S', frozen: true } as const);
-  const key = `recursive ${g.opKey(op)} ${local?.serial}/${kind}/${mode}/${frozen}/${inEpoch && `${assignedKey(ctx)} ${ctx.initial}`}`;
-  let name = g.functions.get(key);
-  if (name === undefined) {
-    name = g.name('O');
-    g.functions.set(key, name);
+  const key = `recursive ${g.ordinal(op)} ${local?.serial}/${kind}/${mode}/${frozen}/${inEpoch && `${assignedKey(ctx)} ${ctx.initial}`}`;
+  const name = g.declareOnce(key, 'O', (f) => {
     const root = g.root(mode, frozen, inEpoch ? ctx.assigned : undefined);
-    write(name, { ...root, env: found?.at, inEpoch, initial: inEpoch && ctx.initial === true }, readsNext);
+    write(f, { ...root, env: found?.at, inEpoch, initial: inEpoch && ctx.initial === true }, readsNext);
     if (local === undefined) g.link.globals.parts.push(root.block.out);
     else local.slot.text += `${root.block.out}\n`;
-  }
+  });
   return { name, startsEpoch: inEpoch && ctx.inEpoch !== true };
 }
 
 /** Compiles `f[e]` if `f` names a recursive function. */
 export function genRecursiveApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code | undefined {
   const behind = (fn: X, at: Ctx): Code | undefined => {
-    const binding = fn.k === 'ref' && fn.sym.k === 'param' ? lookup(at.env, fn.sym)?.binding : undefined;
-    if (binding?.k === 'closure') return behind(binding.x, { ...at, env: binding.env });
+    const given = fn.k === 'ref' ? closureAt(at.env, fn.sym) : undefined;
+    if (given !== undefined) return behind(given.x, { ...at, env: given.env });
     if (fn.k === 'prim' && fn.op === "'") return behind(nth(fn.args, 0), { ...at, mode: 'T' });
     const op = fn.k === 'call' ? fn.op : undefined;
     if (op?.k !== 'op' || !isRecursiveFunction(g, op)) return undefined;
-    return { js: functionCall(g, op, at.env, at, x.loc)(g.tmpJs(ctx, g.id(x.arg, ctx))), rep: 'id' };
+    return { js: functionCall(g, op, at.env, at, x.loc)(g.computed(x.arg, ctx)), rep: 'id' };
   };
   return behind(x.fn, ctx);
 }
@@ -91,7 +90,7 @@ function functionCall(g: Gen, op: OpSym, env: Env | undefined, ctx: Ctx, loc: Lo
     const inner = { ...g.loop(root), cached: NO_CACHES };
     // The values are cached until a state that they depend on changes (see generator/large.ts).
     const isFixed = op.captures || !analysis.varies(bodyOf(op));
-    const stamp = root.inEpoch === true ? 'EPOCH' : isFixed ? '0' : readsNext ? 'Z.es + Z.et' : 'Z.es';
+    const stamp = isFixed && root.inEpoch !== true ? '0' : stampOf(readsNext, root);
     const read = stamp.startsWith('Z.') ? readsAll(g, analysis.variables(bodyOf(op)), readsNext) : '';
     const argument = g.name('a');
     fcnBody(g, op, inner, `${f}m`, argument, loc);
@@ -131,8 +130,7 @@ function fcnBody(g: Gen, op: OpSym, inner: Ctx, memo: string, a: string, loc: Lo
 /** Decides how the arguments of a recursive operator are passed. One that reads the state has a second value under a prime. */
 export function passingOf(g: Gen, op: OpSym, args: readonly Arg[], env: Env | undefined, ctx: Ctx): readonly Passing[] {
   const { analysis } = g;
-  const expressionOf = (a: Arg): X => (a.k === 'opArg' ? { k: 'call', op: a.op, args: [], loc: a.loc } : a);
-  const isPrimed = (a: Arg): boolean => primed(analysis, expressionOf(a), ctx.env);
+  const isPrimed = (a: Arg): boolean => primed(analysis, asExpression(a), ctx.env);
   // ENABLED gives primes another meaning, which an evaluated argument cannot follow.
   if (analysis.searches(bodyOf(op)) && args.some(isPrimed)) g.refuse(ctx, RECURSION_AROUND_SEARCH, op.loc);
   const hasTwoStates = ctx.mode === 'S' && (hasPrimedBody(g, op, env) || args.some((a) => a.k === 'opArg' && isPrimed(a)));
@@ -190,13 +188,9 @@ function operatorFunction(g: Gen, { op, loc }: OpArg, how: Passing, ctx: Ctx): s
   if (known?.k === 'function' && ctx.mode === 'T') return known.next ?? known.js;
   if (known?.k === 'function' && (known.next !== undefined) === (how === 'both')) return known.js;
   const arity = op.k === 'op' ? op.params.length : op.arity;
-  const params = Array.from({ length: arity }, (_, i): ParamSym => ({ k: 'param', name: `v${i}`, arity: 0, loc }));
-  const { names, env } = receive(
-    g,
-    params,
-    params.map(() => (how === 'both' ? how : 'lazy')),
-    ctx.env,
-  );
+  const params = Array.from({ length: arity }, () => parameterAt(loc));
+  const passing = params.map((): Passing => (how === 'both' ? how : 'lazy'));
+  const { names, env } = receive(g, params, passing, ctx.env);
   const inner = { ...g.loop(ctx), env };
   const js = g.any({ k: 'call', op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc }, inner);
   return `(${names.join(', ')}) => {\n${inner.block.out}\nreturn ${js};\n}`;

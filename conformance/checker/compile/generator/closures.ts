@@ -1,4 +1,6 @@
 /** Arguments and LET definitions without parameters: each is evaluated where it is first used, and its value is kept. */
+
+import { getOrCompute } from '../../common/memo.ts';
 import { TRUE } from '../../values/heap.ts';
 import { primed } from './arguments.ts';
 import { type Closure, type Code, type Ctx, forced } from './code.ts';
@@ -13,9 +15,7 @@ export function force(g: Gen, c: Closure, ctx: Ctx): Code {
   const known = forced(c, ctx);
   if (known !== undefined) return known;
   const code = compute(g, c, ctx, inner);
-  const memo = ctx.block.memo.get(c) ?? new Map<string, Code>();
-  memo.set(ctx.mode, code);
-  ctx.block.memo.set(c, memo);
+  getOrCompute(ctx.block.memo, c, () => new Map()).set(ctx.mode, code);
   return code;
 }
 
@@ -41,10 +41,10 @@ function cell(g: Gen, c: Closure, ctx: Ctx, inner: Ctx): Code {
     const name = g.name('m');
     // No value has the id -2, because even ids are never negative.
     c.slot.text += `let ${name} = -2;`;
-    kept = { js: name, rep: 'id', ...(value.lazy === undefined ? {} : { lazy: value.lazy }) };
+    kept = { js: name, rep: 'id', lazy: value.lazy };
     c.cells.set(ctx.mode, kept);
   }
-  ctx.block.out.enclose(`if (${kept.js} === -2) {`, sub, `${kept.js} = ${value.rep === 'id' ? value.js : g.toId(value)};\n}`);
+  ctx.block.out.enclose(`if (${kept.js} === -2) {`, sub, `${kept.js} = ${g.toAny(value)};\n}`);
   if (value.konst !== undefined) return value;
   return value.rep === 'bool' ? { js: `(${kept.js} === ${TRUE})`, rep: 'bool' } : kept;
 }

@@ -1,6 +1,7 @@
 /** The building blocks of generated JavaScript. */
 import type { Loc } from '../../common/errors.ts';
-import type { Callee, OpSym, ParamSym, X } from '../../semantics/ir.ts';
+import type { Callee, OpSym, ParamSym, VarSym, X } from '../../semantics/ir.ts';
+import { TRUE } from '../../values/heap.ts';
 import type { GrowingMap } from '../analysis/growing-map.ts';
 
 /**
@@ -16,7 +17,7 @@ export interface Code {
   /** The value, if it is known at compile time. */
   readonly konst?: number;
   /** `id` only: may be a set in lazy form, which must be enumerated before it is stored or compared. */
-  readonly lazy?: boolean;
+  readonly lazy?: boolean | undefined;
   /** The value is element number `js` of the constant set `set`: its position is known without a search. */
   readonly pos?: { readonly set: number; readonly js: string };
   /** Set if the value is a parameter that is constant within each action instance. */
@@ -174,6 +175,12 @@ export function lookup(env: Env | undefined, sym: ParamSym | OpSym): { binding: 
   return undefined;
 }
 
+/** The unevaluated argument or LET definition that a name stands for, if any. */
+export function closureAt(env: Env | undefined, sym: Callee | VarSym): Closure | undefined {
+  const binding = sym.k === 'param' || sym.k === 'op' ? lookup(env, sym)?.binding : undefined;
+  return binding?.k === 'closure' ? binding : undefined;
+}
+
 /** The buffer from which a variable is read: S is the current state, and T the next one. */
 export type Mode = 'S' | 'T';
 
@@ -223,6 +230,12 @@ export interface Ctx {
   readonly path?: GuardPath | undefined;
 }
 
+/** An expression with its context. */
+export interface At {
+  readonly x: X;
+  readonly ctx: Ctx;
+}
+
 /** The value of a closure, if it has been evaluated on the way here. */
 export function forced(c: Closure, ctx: Ctx): Code | undefined {
   for (let b: Block | undefined = ctx.block; b !== undefined; b = b.parent) {
@@ -252,3 +265,10 @@ export function assignedKey({ assigned }: Pick<Ctx, 'assigned'>, from = 0): stri
 }
 
 export const bool = (js: string): Code => ({ js, rep: 'bool' });
+export const int = (js: string): Code => ({ js, rep: 'int' });
+export const id = (js: string): Code => ({ js, rep: 'id' });
+
+/** Reads a result that a cache has stored as an id. */
+export function fromId(js: string, { rep, lazy }: Code): Code {
+  return rep === 'bool' ? bool(`(${js} === ${TRUE})`) : { js, rep: 'id', lazy };
+}

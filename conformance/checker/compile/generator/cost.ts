@@ -1,4 +1,6 @@
 /** A rough estimate of the nanoseconds that optimized code takes to evaluate an expression. It decides only which expressions get a cache. */
+
+import { getOrCompute } from '../../common/memo.ts';
 import { type Binder, forEachChild, type X, type XOf } from '../../semantics/ir.ts';
 import type { Gen } from './gen.ts';
 
@@ -19,8 +21,7 @@ const ARITHMETIC: ReadonlySet<string> = new Set(['Naturals', 'Integers']);
 const known = new WeakMap<Gen['analysis'], Map<X, number>>();
 
 export function costOf(g: Gen, x: X): number {
-  const costs = known.get(g.analysis) ?? new Map<X, number>();
-  known.set(g.analysis, costs);
+  const costs = getOrCompute(known, g.analysis, () => new Map());
   const before = costs.get(x);
   if (before !== undefined) return before;
   // This placeholder ends the recursion for a function that refers to itself.
@@ -44,7 +45,7 @@ function compute(g: Gen, x: X): number {
     case 'setFilter':
       return own + ofLoop(g, [x.bound], x.body);
     case 'choose':
-      return own + (x.set === undefined ? 0 : ofLoop(g, [{ syms: x.syms, tuple: x.tuple, set: x.set }], x.body));
+      return own + (x.set === undefined ? 0 : ofLoop(g, [{ set: x.set }], x.body));
     default: {
       // An action mostly fails at one of its first conjuncts.
       if (x.k === 'prim' && x.op === '/\\' && g.analysis.hasPrime(x)) return x.args.reduceRight((rest, y) => costOf(g, y) + (rest >> 1), 0);
@@ -63,8 +64,8 @@ function ofCallee(g: Gen, { op }: XOf<'call'>): number {
   return op.recursive || op.body === undefined ? RECURSION : costOf(g, op.body);
 }
 
-function ofLoop(g: Gen, bounds: readonly Pick<Binder, 'syms' | 'tuple' | 'set'>[], body: X): number {
-  const rounds = bounds.reduce((n, { syms, tuple, set }) => n * sizeOf(g, set) ** (tuple ? 1 : syms.length), 1);
+function ofLoop(g: Gen, bounds: readonly Pick<Binder, 'set'>[], body: X): number {
+  const rounds = bounds.reduce((n, { set }) => n * sizeOf(g, set), 1);
   return bounds.reduce((cost, { set }) => cost + costOf(g, set), rounds * (1 + costOf(g, body)));
 }
 

@@ -16,19 +16,14 @@ export function armsOf(x: XOf<'if'>, most: number = Infinity): Arms {
 /** Emits a block that runs the first arm whose guard holds. `write` gets undefined for the case that no arm applies. */
 export function overArms(g: Gen, { arms, other }: Arms, ctx: Ctx, write: (value: X | undefined, ctx: Ctx) => void): void {
   const label = g.name('L');
-  const scope = g.branch(ctx);
-  const arm = (cond: string, value: X | undefined): void => {
-    const inner = g.branch(scope);
-    write(value, inner);
-    scope.block.out.parts.push(`if (${cond}) {`, inner.block.out, `break ${label};\n}`);
-  };
+  const scope = g.openBranch(ctx, `${label}: {`);
+  const arm = (cond: string, value: X | undefined): void => write(value, g.openBranch(scope, `if (${cond}) {`, `break ${label};\n}`));
   const isDecided = arms.some(({ guard, value }) => {
     const cond = g.bool(guard, scope);
     if (cond !== 'false') arm(cond, value);
     return cond === 'true';
   });
   if (!isDecided) arm('true', other);
-  ctx.block.out.parts.push(`${label}: {`, scope.block.out, '}');
 }
 
 /** The blocks that hold nothing but the rest of an action after a guard: how many guards lead to each, and the label that leaves it. */
@@ -42,9 +37,8 @@ export function underGuard(g: Gen, js: string, ctx: Ctx, rest: (ctx: Ctx) => voi
     out.line(`if (!(${js})) break ${label};`);
     return rest(ctx);
   }
-  const then = g.branch(ctx);
   const own = depth < g.thresholds.nestedArms ? '' : g.name('L');
+  const then = g.openBranch(ctx, `${own === '' ? '' : `${own}: `}if (${js}) {`);
   guarded.set(then.block, { depth: depth + 1, label: own });
   rest(then);
-  out.parts.push(`${own === '' ? '' : `${own}: `}if (${js}) {`, then.block.out, '}');
 }

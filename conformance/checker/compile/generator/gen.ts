@@ -2,11 +2,12 @@
 
 import { handlerFor } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import { isStandardText } from '../../modules/index.ts';
 import type { Callee, OpSym, ParamSym, VarSym, X, XOf } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
-
 import { FALSE, Heap, K_LAZY, TRUE } from '../../values/heap.ts';
+import { elementsOf } from '../../values/sets.ts';
 import type { Thresholds } from '../../values/thresholds.ts';
 import { type Analysis, analysisOf } from '../analysis/analysis.ts';
 import { GrowingMap } from '../analysis/growing-map.ts';
@@ -57,6 +58,13 @@ export interface Budget {
   spend(): void;
 }
 
+/** What a generator shares with its forks. */
+interface Compiler {
+  readonly handlers: Handlers;
+  readonly evaluate: (g: Gen, x: X) => number | undefined;
+  readonly constants: WeakMap<X, { id: number | undefined }>;
+}
+
 export class Gen {
   readonly heap: Heap;
   readonly thresholds: Thresholds;
@@ -79,48 +87,30 @@ export class Gen {
   memos = 0;
   /** If set, each round of a loop counts against it. */
   budget: Budget | undefined;
-  private readonly handlers: Handlers;
-  private readonly evaluate: (g: Gen, x: X) => number | undefined;
-  private readonly constants: WeakMap<X, { id: number | undefined }>;
-  private readonly setRefs: Map<number, string> = new Map();
+  private readonly compiler: Compiler;
   private readonly locIndex: Map<Loc, number>;
-  private readonly opKeys: Map<OpSym, number> = new Map();
-  private readonly ordinals: Map<X, number> = new Map();
+  private readonly ordinals: Map<object, number> = new Map();
   private counter = 0;
-  private budgetName: string | undefined;
   private inRecursiveConstant = false;
   /** The innermost expression being compiled that the user wrote. */
   site: Loc | undefined;
 
-  constructor(parts: {
-    heap: Heap;
-    model: Model;
-    layout: Layout;
-    handlers: Handlers;
-    evaluate: (g: Gen, x: X) => number | undefined;
-    constants: WeakMap<X, { id: number | undefined }>;
-    /** The generator whose table of source locations is shared. */
-    places?: Gen;
-  }) {
-    this.heap = parts.heap;
-    this.thresholds = Heap.thresholdsOf(parts.heap);
-    this.model = parts.model;
-    this.layout = parts.layout;
-    this.handlers = parts.handlers;
-    this.evaluate = parts.evaluate;
-    this.constants = parts.constants;
-    const { places } = parts;
-    this.link = { globals: new Out(), refs: [], locs: places?.link.locs ?? [] };
-    this.locIndex = places?.locIndex ?? new Map();
-    const same = places?.model === parts.model ? places : undefined;
-    this.analysis = same?.analysis ?? analysisOf(parts.model);
-    this.weights = same?.weights ?? weightsOf(this.analysis);
+  /** @param outer the generator whose table of source locations is shared */
+  constructor(model: Model, layout: Layout, compiler: Compiler, outer?: Gen) {
+    this.heap = model.heap;
+    this.thresholds = Heap.thresholdsOf(model.heap);
+    this.model = model;
+    this.layout = layout;
+    this.compiler = compiler;
+    this.link = { globals: new Out(), refs: [], locs: outer?.link.locs ?? [] };
+    this.locIndex = outer?.locIndex ?? new Map();
+    this.analysis = outer?.model === model ? outer.analysis : analysisOf(model);
+    this.weights = weightsOf(this.analysis);
   }
 
   /** A generator over the same heap and constants with an empty output: for evaluating constants while compiling. */
   fork(model: Model = this.model, layout: Layout = this.layout): Gen {
-    const { heap, handlers, evaluate, constants } = this;
-    const inner = new Gen({ heap, model, layout, handlers, evaluate, constants, places: this });
+    const inner = new Gen(model, layout, this.compiler, this);
     inner.heavy = this.heavy;
     inner.budget = this.budget;
     inner.inRecursiveConstant = this.inRecursiveConstant;
@@ -137,7 +127,8 @@ export class Gen {
     const known = ctx.recursive === true && this.analysis.recurses(x) ? this.recursiveConstant(x) : this.constantOf(x);
     const outer = this.site;
     this.site = this.usersPlace(x.loc);
-    const code = known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.handlers, x)(this, x, ctx) : konst(known);
+    const code =
+      known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.compiler.handlers, x)(this, x, ctx) : konst(known);
     this.site = outer;
     // Set `lazy` too, because `konst` can be lost later, as in a branch of IF.
     return code.konst !== undefined && this.heap.kind(code.konst) >= K_LAZY ? { ...code, lazy: true } : code;
@@ -149,18 +140,18 @@ export class Gen {
     if (x.k === 'str') return this.heap.str(x.value);
     if (x.k === 'num' && x.value < 2 ** 31) return this.heap.int(Number(x.value));
     if (!this.analysis.isClosedConstant(x)) return undefined;
-    const known = this.constants.get(x);
+    const known = this.compiler.constants.get(x);
     if (known !== undefined) return known.id;
     // An error is not reported here. The expression is then compiled normally, and fails only if it is reached.
     const entry: { id: number | undefined } = { id: undefined };
-    this.constants.set(x, entry);
-    entry.id = this.evaluate(this, x);
+    this.compiler.constants.set(x, entry);
+    entry.id = this.compiler.evaluate(this, x);
     return entry.id;
   }
 
   /** A constant call within a recursion. Evaluating it compiles the recursion again, so the constants found in there are not evaluated in turn. */
   private recursiveConstant(x: X): number | undefined {
-    if (this.inRecursiveConstant) return this.constants.get(x)?.id;
+    if (this.inRecursiveConstant) return this.compiler.constants.get(x)?.id;
     this.inRecursiveConstant = true;
     try {
       return this.constantOf(x);
@@ -176,7 +167,7 @@ export class Gen {
     const isChance = this.analysis.isChance(x);
     const known = isChance ? run.drawn : run.printed;
     if (known.has(owner)) return known.get(owner);
-    const value = this.evaluate(this, x);
+    const value = this.compiler.evaluate(this, x);
     const kept = value === undefined || !heap.isEnumerable(value) ? value : heap.norm(value);
     if (kept !== undefined || !isChance) known.set(owner, kept);
     return value;
@@ -187,6 +178,11 @@ export class Gen {
     return this.toId(this.gen(x, ctx), x.loc);
   }
 
+  /** Like `id`, but the value is computed here, and may be used several times. */
+  computed(x: X, ctx: Ctx): string {
+    return this.tmpJs(ctx, this.id(x, ctx));
+  }
+
   /** Like `id`, for a variable or a part of another value. Sets that cannot be enumerated, such as Nat, are allowed. */
   part(x: X, ctx: Ctx): string {
     return this.toPart(this.gen(x, ctx), x.loc);
@@ -194,8 +190,7 @@ export class Gen {
 
   /** An interned value, possibly a set in lazy form. */
   any(x: X, ctx: Ctx): string {
-    const c = this.gen(x, ctx);
-    return c.rep === 'id' ? c.js : this.toId(c);
+    return this.toAny(this.gen(x, ctx));
   }
 
   bool(x: X, ctx: Ctx): string {
@@ -209,14 +204,13 @@ export class Gen {
   toId(c: Code, loc: Loc | undefined = this.site): string {
     if (c.rep === 'int') return /^-?\d+$/.test(c.js) ? String(this.heap.int(Number(c.js))) : `I(${c.js})`;
     if (c.rep === 'bool') return c.js === 'true' ? String(TRUE) : c.js === 'false' ? String(FALSE) : `(${c.js} ? ${TRUE} : ${FALSE})`;
+    if (c.konst === undefined ? c.lazy !== true : this.heap.isSettled(c.konst)) return c.js;
     // A constant set that cannot be listed fails only when its elements are asked for.
-    if (c.konst !== undefined)
-      return this.heap.isSettled(c.konst)
-        ? c.js
-        : this.heap.isEnumerable(c.konst)
-          ? String(this.heap.norm(c.konst))
-          : `NORM(${c.js}, ${this.loc(loc)})`;
-    return c.lazy === true ? `NORM(${c.js}, ${this.loc(loc)})` : c.js;
+    return c.konst !== undefined && this.heap.isEnumerable(c.konst) ? String(this.heap.norm(c.konst)) : `NORM(${c.js}, ${this.loc(loc)})`;
+  }
+
+  toAny(c: Code): string {
+    return c.rep === 'id' ? c.js : this.toId(c);
   }
 
   toPart(c: Code, loc: Loc | undefined = this.site): string {
@@ -255,19 +249,43 @@ export class Gen {
     return { ...ctx, block: { out: new Out(), parent: ctx.block, region: ctx.block.region, memo: new Map() } };
   }
 
-  /** The same block with a fresh cache, for code that is repeated with other bindings. */
-  branchInto(ctx: Ctx): Ctx {
-    return { ...ctx, block: { out: ctx.block.out, parent: ctx.block, region: ctx.block.region, memo: new Map() } };
+  /** Writes a branch between two lines. The caller then fills it. */
+  openBranch(ctx: Ctx, opening: string, closing?: string): Ctx {
+    const inner = this.branch(ctx);
+    ctx.block.out.enclose(opening, inner, closing);
+    return inner;
+  }
+
+  /** Like `openBranch`, for the body of a loop or a function. */
+  openLoop(ctx: Ctx, opening: string, closing?: string): Ctx {
+    const inner = this.loop(ctx);
+    ctx.block.out.enclose(opening, inner, closing);
+    return inner;
+  }
+
+  /** Writes a local function. `result` compiles its body. @returns its name */
+  lambda(ctx: Ctx, params: readonly string[], result: (inner: Ctx) => string): string {
+    const name = this.name('f');
+    const inner = this.openLoop(ctx, `const ${name} = (${params.join(', ')}) => {`, '};');
+    inner.block.out.line(`return ${result(inner)};`);
+    return name;
+  }
+
+  /** The name of the global function with this key. At its first use, `write` declares it, and may call it recursively. */
+  declareOnce(key: string, prefix: string, write: (name: string) => void): string {
+    const known = this.functions.get(key);
+    if (known !== undefined) return known;
+    const name = this.name(prefix);
+    this.functions.set(key, name);
+    write(name);
+    return name;
   }
 
   /** A nested block that may run any number of times (a loop's or a function's body). */
   loop(ctx: Ctx): Ctx {
     this.counter += 1;
     const block = { out: new Out(), parent: ctx.block, region: this.counter, memo: new Map() };
-    if (this.budget !== undefined) {
-      this.budgetName ??= this.ref('budget', this.budget);
-      block.out.preamble = `${this.budgetName}.spend();`;
-    }
+    if (this.budget !== undefined) block.out.preamble = `${this.shared(this.budget)}.spend();`;
     return { ...ctx, block };
   }
 
@@ -304,15 +322,7 @@ export class Gen {
 
   /** The name of a typed array with the elements of a constant set. */
   elements(set: number): string {
-    const known = this.setRefs.get(set);
-    if (known !== undefined) return known;
-    const n = this.heap.size(set);
-    const name = this.ref(
-      'K',
-      Int32Array.from({ length: n }, (_, i) => this.heap.elem(set, i)),
-    );
-    this.setRefs.set(set, name);
-    return name;
+    return getOrCompute(this.functions, `elements/${set}`, () => this.ref('K', Int32Array.from(elementsOf(this.heap, set))));
   }
 
   /** Hands a value to the generated program under a name. */
@@ -323,15 +333,16 @@ export class Gen {
     return name;
   }
 
+  /** Like `ref`, for a function or object that may be used many times. */
+  shared(value: object): string {
+    return getOrCompute(this.functions, `shared/${this.ordinal(value)}`, () => this.ref('J', value));
+  }
+
   /** The index of a location, for error messages. */
   loc(place: Loc | undefined): number {
     if (place === undefined) return -1;
     const loc = this.usersPlace(place);
-    const known = this.locIndex.get(loc);
-    if (known !== undefined) return known;
-    this.link.locs.push(loc);
-    this.locIndex.set(loc, this.link.locs.length - 1);
-    return this.link.locs.length - 1;
+    return getOrCompute(this.locIndex, loc, () => this.link.locs.push(loc) - 1);
   }
 
   /** Users cannot open the engine's own modules, so an error inside one is reported where its operator was used. */
@@ -355,18 +366,9 @@ export class Gen {
     return konst(FALSE);
   }
 
-  /** A unique number for an expression. */
-  ordinal(x: X): number {
-    const known = this.ordinals.get(x) ?? this.ordinals.size;
-    this.ordinals.set(x, known);
-    return known;
-  }
-
-  opKey(op: OpSym): number {
-    const known = this.opKeys.get(op);
-    if (known !== undefined) return known;
-    this.opKeys.set(op, this.opKeys.size);
-    return this.opKeys.size - 1;
+  /** A unique number for an expression, a symbol or any other object. */
+  ordinal(thing: object): number {
+    return getOrCompute(this.ordinals, thing, () => this.ordinals.size);
   }
 
   /** The buffer that holds a variable at this point. @throws if TLC would find the variable undefined */

@@ -53,19 +53,19 @@ export function closureCall(c: Closure): LargeCall {
  */
 export function definitionCall(g: Gen, op: OpSym, args: readonly Arg[], local: Env | undefined, ctx: Ctx, isAction: boolean): LargeCall {
   const home = local?.binding.k === 'operator' ? local.binding : undefined;
-  const keys = [`definition ${g.opKey(op)} ${home?.serial}`];
+  const keys = [`definition ${g.ordinal(op)} ${home?.serial}`];
   const passed: LargeCall['passed'][number][] = [];
   const homes: Home[] = home === undefined ? [] : [home];
   const strict = isAction ? undefined : g.analysis.strictParams(op);
   const binders = op.params.map((param, i): ((names: readonly string[], inner: Ctx) => Binding) => {
     const arg = nth(args, i);
-    if (arg.k !== 'opArg' && variableOf(g, arg, ctx) === undefined && isValue(g, op, param, arg, ctx, isAction)) {
+    const sym = arg.k === 'opArg' ? undefined : variableOf(g, arg, ctx);
+    if (arg.k !== 'opArg' && sym === undefined && isValue(g, op, param, arg, ctx, isAction)) {
       const isStrict = strict?.has(i) === true && !g.analysis.shows(arg);
       const at = passed.push({ arg, isStrict }) - 1;
       keys.push(isStrict ? 'value' : 'lazy');
       return (names) => ({ k: 'code', code: { js: isStrict ? nth(names, at) : `FORCE(${names[at]})`, rep: 'id', lazy: true } });
     }
-    const sym = arg.k === 'opArg' ? undefined : variableOf(g, arg, ctx);
     if (sym !== undefined) {
       keys.push(`variable ${sym.index}`);
       return (_, inner) => g.closure({ k: 'ref', sym, loc: arg.loc }, undefined, inner);
@@ -122,8 +122,13 @@ export function callLarge(g: Gen, op: OpSym, args: readonly Arg[], local: Env | 
   const isPrimed = primed(analysis, x, ctx.env) || primed(analysis, call.body, local);
   const readsNext = ctx.mode === 'T' || isPrimed;
   // As in TLC, a definition that prints or is random is evaluated at each use.
-  const stamp = analysis.shows(x) ? undefined : !readsNext ? 'Z.es' : ctx.frozen ? 'Z.es + Z.et' : 'EPOCH';
-  return callFunction(g, call, stamp, ctx, isPrimed);
+  return callFunction(g, call, analysis.shows(x) ? undefined : stampOf(readsNext, ctx), ctx, isPrimed);
+}
+
+/** JavaScript for a number that changes whenever a state that the code reads may have changed. */
+export function stampOf(readsNext: boolean, { frozen }: Ctx): string {
+  if (!readsNext) return 'Z.currentVersion';
+  return frozen ? 'Z.currentVersion + Z.nextVersion' : 'EPOCH';
 }
 
 function callFunction(g: Gen, call: LargeCall, stamp: string | undefined, ctx: Ctx, isPrimed: boolean): Code {
@@ -145,7 +150,7 @@ function declare(g: Gen, call: LargeCall, stamp: string | undefined, ctx: Ctx): 
   const out = new Out();
   out.line(`let ${f}e = -1, ${f}v;\nfunction ${f}(${names.join(', ')}) {`);
   const isPerState = call.home === undefined && stamp?.startsWith('Z.') === true;
-  if (isPerState) out.line(readsAll(g, variablesRead(g.analysis, call.body, inner.env), stamp !== 'Z.es'));
+  if (isPerState) out.line(readsAll(g, variablesRead(g.analysis, call.body, inner.env), stamp !== 'Z.currentVersion'));
   let result = js;
   if (stamp !== undefined && names.length === 0) {
     out.line(`if (${f}e === ${stamp}) return ${f}v;`);
@@ -159,6 +164,6 @@ function declare(g: Gen, call: LargeCall, stamp: string | undefined, ctx: Ctx): 
   out.line(`return ${result};\n}`);
   if (call.home === undefined) g.link.globals.parts.push(out);
   else call.home.slot.text += `${out}\n`;
-  const declared = { js: f, rep, ...(lazy ? { lazy } : {}) };
+  const declared = { js: f, rep, lazy };
   return isPerState ? memoizedFunction(g, declared, names, call.body) : declared;
 }

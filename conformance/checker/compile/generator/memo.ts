@@ -1,10 +1,10 @@
 /** Caches the value of a costly expression by its arguments and the slots that it reads, as runtime/step-cache.ts does for actions. */
 import type { X } from '../../semantics/ir.ts';
-import { Heap, TRUE } from '../../values/heap.ts';
+import { Heap } from '../../values/heap.ts';
 import { Credit, EDGE_COST, MISS_COST } from '../runtime/credit.ts';
 import { type DecisionTrees, MISS, UNCACHED } from '../runtime/decision-trees.ts';
 import type { StepCache } from '../runtime/step-cache.ts';
-import type { Code, Ctx } from './code.ts';
+import { type Code, type Ctx, fromId } from './code.ts';
 import { costOf } from './cost.ts';
 import type { Gen } from './gen.ts';
 import { declare, type Outline, outline } from './outline.ts';
@@ -114,22 +114,14 @@ export function memoizedFunction(g: Gen, f: Code, names: readonly string[], body
 }
 
 /** Declares a function that returns `result`. @returns its call through a new cache, which is bypassed for arguments that have not been evaluated */
-function cachedCall(
-  g: Gen,
-  { trees }: StepCache,
-  part: Pick<Outline, 'ctx' | 'names' | 'values' | 'thunks'>,
-  result: Code,
-  cost: number,
-): Code {
+function cachedCall(g: Gen, { trees }: StepCache, part: Omit<Outline, 'borrowed' | 'hasLazyValues'>, result: Code, cost: number): Code {
   const { values, thunks } = part;
-  const f = declare(g, 'memo', part, result.rep === 'id' ? result.js : g.toId(result));
+  const f = declare(g, 'memo', part, g.toAny(result));
   const memo = g.ref('M', new Memo(g.heap, trees, values.length, cost));
   g.memos += 1;
   g.link.globals.line(`${memo}.evaluate = ${f};`);
   const cached = `${memo}.get(${Array.from({ length: MAX_ARGUMENTS }, (_, i) => values[i] ?? '0').join(', ')})`;
   const areValues = thunks.map((thunk) => `typeof ${thunk} === 'number'`).join(' && ');
   const js = areValues === '' ? cached : `(${areValues} ? ${cached} : ${f}(${values.join(', ')}))`;
-  return result.rep === 'bool'
-    ? { js: `(${js} === ${TRUE})`, rep: 'bool' }
-    : { js, rep: 'id', ...(result.lazy === true ? { lazy: true } : {}) };
+  return fromId(js, result);
 }

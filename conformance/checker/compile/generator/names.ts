@@ -1,17 +1,8 @@
 /** Resolves names: the parameters of a call, the body of a definition, and the variable that an action assigns. */
 import { nth } from '../../common/cast.ts';
-import {
-  type Arg,
-  type Binder,
-  bodyOf,
-  type Callee,
-  type OpSym,
-  type ParamSym,
-  type VarSym,
-  type X,
-  type XOf,
-} from '../../semantics/ir.ts';
-import { type Closure, type Ctx, type Env, lookup, type OperatorBinding } from './code.ts';
+import { type Arg, bodyOf, type Callee, type OpSym, type ParamSym, type VarSym, type X, type XOf } from '../../semantics/ir.ts';
+import { nativeOf } from '../analysis/forms.ts';
+import { type At, type Closure, type Ctx, closureAt, type Env, lookup, type OperatorBinding } from './code.ts';
 import { type Gen, unset } from './gen.ts';
 import { isShared } from './state.ts';
 
@@ -26,30 +17,36 @@ export function bindArgs(g: Gen, op: OpSym, args: readonly Arg[], env: Env | und
 }
 
 /** The body of a called operator with its arguments bound, if the call can be inlined. */
-export function inlinedCall(g: Gen, e: X, ctx: Ctx): { readonly x: X; readonly ctx: Ctx } | undefined {
+export function inlinedCall(g: Gen, e: X, ctx: Ctx): At | undefined {
   const op = e.k === 'call' ? e.op : undefined;
   const body = op && g.analysis.inlined(op);
   if (e.k !== 'call' || op?.k !== 'op' || body === undefined || op.captures || g.isLarge(body)) return undefined;
   return { x: body, ctx: { ...ctx, env: bindArgs(g, op, e.args, undefined, ctx) } };
 }
 
-/** The closure for an expression argument. A forwarded parameter keeps its existing closure. */
-export function closureOf(g: Gen, arg: X, ctx: Ctx): Closure {
-  return closureBehind(arg, ctx.env) ?? g.closure(arg, ctx.env, ctx);
+/**
+ * The conjuncts of a formula in the order of their evaluation.
+ * @param isPremise takes those of `P` in `P => Q` or `~P` instead, which hold if `P` is false. Other formulas then have none
+ * @param enter looks into a call
+ */
+export function* conjunctsOf({ x, ctx }: At, isPremise: boolean, enter?: (call: At) => At | undefined): Generator<At> {
+  const body = enter?.({ x, ctx });
+  if (body !== undefined) yield* conjunctsOf(body, isPremise, enter);
+  else if (isPremise) {
+    if (x.k === 'prim' && (x.op === '=>' || x.op === '~')) yield* conjunctsOf({ x: nth(x.args, 0), ctx }, false, enter);
+  } else if (x.k === 'prim' && x.op === '/\\') for (const y of x.args) yield* conjunctsOf({ x: y, ctx }, false, enter);
+  else yield { x, ctx };
 }
 
-function closureBehind(x: X, env: Env | undefined): Closure | undefined {
-  const binding = x.k === 'ref' && x.sym.k === 'param' ? lookup(env, x.sym)?.binding : undefined;
-  return binding?.k === 'closure' ? binding : undefined;
+/** The closure for an expression argument. A forwarded parameter keeps its existing closure. */
+export function closureOf(g: Gen, arg: X, ctx: Ctx): Closure {
+  return (arg.k === 'ref' ? closureAt(ctx.env, arg.sym) : undefined) ?? g.closure(arg, ctx.env, ctx);
 }
 
 /** The binding for an operator argument. A forwarded parameter is resolved immediately. */
 export function operatorBinding(g: Gen, op: Callee, ctx: Ctx): OperatorBinding {
-  if (op.k === 'param') {
-    const found = lookup(ctx.env, op);
-    if (found?.binding.k === 'operator') return found.binding;
-  }
-  return g.operator(op, ctx.env, ctx);
+  const forwarded = op.k === 'param' ? lookup(ctx.env, op)?.binding : undefined;
+  return forwarded?.k === 'operator' ? forwarded : g.operator(op, ctx.env, ctx);
 }
 
 export const RECURSION_AROUND_SEARCH = 'ENABLED, or a composition, that needs the next value of an argument of a recursive operator';
@@ -90,8 +87,7 @@ function isKept(g: Gen, { x, recurses }: Closure): boolean {
 
 /** Is it a set that may be far too large to list, so that it must be tested element by element? */
 function isVast(g: Gen, x: X): boolean {
-  if (x.k !== 'setFilter')
-    return isPower(x) || (x.k === 'call' && x.op.k === 'op' && ['Sequences!Seq', 'Naturals!..'].includes(x.op.native ?? ''));
+  if (x.k !== 'setFilter') return isPower(x) || ['Sequences!Seq', 'Naturals!..'].includes(nativeOf(x));
   const known = g.constantOf(x.bound.set);
   if (known === undefined) return isVast(g, x.bound.set);
   return g.heap.isSet(known) && (!g.heap.isEnumerable(known) || g.heap.sizeBound(known) > g.thresholds.listedConstant);
@@ -101,7 +97,7 @@ function isVast(g: Gen, x: X): boolean {
  * Follows parameters and parameterless definitions to the expression behind a name.
  * @param evenLarge also unfolds large definitions, for callers that depend on the expression's form
  */
-export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): { x: X; ctx: Ctx } {
+export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): At {
   let named: ParamSym | OpSym | undefined = x.k === 'ref' && x.sym.k === 'param' ? x.sym : undefined;
   if (x.k === 'call' && x.args.length === 0) {
     const { op } = x;
@@ -124,7 +120,7 @@ export function isPower(set: X): boolean {
  * Like `unfold`, but also unfolds definitions with arguments. Then `x \in S(a)` does not have to build S(a), which may be infinite or a
  * subset of a very large set.
  */
-export function unfoldCalls(g: Gen, set: X, ctx: Ctx): { x: X; ctx: Ctx } {
+export function unfoldCalls(g: Gen, set: X, ctx: Ctx): At {
   const { x, ctx: at } = unfold(g, set, ctx);
   if (x.k !== 'call') return { x, ctx: at };
   const { op } = x;
@@ -133,7 +129,7 @@ export function unfoldCalls(g: Gen, set: X, ctx: Ctx): { x: X; ctx: Ctx } {
   if (x.args.length === 0) return { x, ctx: at };
   if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures) return { x, ctx: at };
   if (isOpaque(g, op.body)) return { x, ctx: at };
-  return unfoldCalls(g, op.body, { ...at, env: bindArgs(g, op, x.args, undefined, { ...at, block: ctx.block }) });
+  return unfoldCalls(g, op.body, { ...at, env: bindArgs(g, op, x.args, undefined, at) });
 }
 
 /** The variable that `x'` (or, in an initial predicate, `x`) names. */
@@ -170,11 +166,9 @@ export function variableOf(g: Gen, x: X, ctx: Ctx): VarSym | undefined {
 }
 
 /** The expression that a parameter or a parameterless definition refers to. */
-export function follow(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } | undefined {
-  if (x.k === 'ref' && x.sym.k === 'param') {
-    const found = lookup(ctx.env, x.sym);
-    return found?.binding.k === 'closure' ? { x: found.binding.x, ctx: { ...ctx, env: found.binding.env } } : undefined;
-  }
+export function follow(g: Gen, x: X, ctx: Ctx): At | undefined {
+  const inside = (c: Closure | undefined): At | undefined => c && { x: c.x, ctx: { ...ctx, env: c.env } };
+  if (x.k === 'ref') return inside(closureAt(ctx.env, x.sym));
   if (x.k === 'let') {
     if (x.defs.length === 0) return { x: x.body, ctx };
     // `LET y == x' IN y`
@@ -190,32 +184,15 @@ export function follow(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } | undefined {
   if (x.k !== 'call' || x.args.length > 0) return undefined;
   const { op } = x;
   if (op.k !== 'op' || op.body === undefined || op.recursive) return undefined;
-  if (!op.captures) return { x: op.body, ctx: { ...ctx, env: undefined } };
-  const found = lookup(ctx.env, op);
-  return found?.binding.k === 'closure' ? { x: found.binding.x, ctx: { ...ctx, env: found.binding.env } } : undefined;
+  return op.captures ? inside(closureAt(ctx.env, op)) : { x: op.body, ctx: { ...ctx, env: undefined } };
 }
 
-/** A function of one argument with its environment. */
-interface FunctionBehind {
-  readonly fn: XOf<'fcn'>;
-  readonly bound: Binder;
-  readonly sym: ParamSym;
-  readonly env: Env | undefined;
-}
-
-function unary(fn: XOf<'fcn'>, env: Env | undefined): FunctionBehind | undefined {
-  const [bound, ...others] = fn.bounds;
-  const [sym, ...more] = bound?.syms ?? [];
-  if (bound === undefined || sym === undefined || others.length > 0 || more.length > 0 || bound.tuple) return undefined;
-  return { fn, bound, sym, env };
-}
-
-/** The one-argument function that an expression defines or refers to. */
-export function functionBehind(g: Gen, x: X, ctx: Ctx): FunctionBehind | undefined {
-  if (x.k === 'fcn') return unary(x, ctx.env);
+/** The function that an expression defines or refers to, with its environment. */
+export function functionBehind(g: Gen, x: X, ctx: Ctx): { readonly fn: XOf<'fcn'>; readonly env: Env | undefined } | undefined {
+  if (x.k === 'fcn') return { fn: x, env: ctx.env };
   const op = x.k === 'call' && x.args.length === 0 ? x.op : undefined;
   const local = op?.k === 'op' && op.captures ? lookup(ctx.env, op) : undefined;
-  if (op?.k === 'op' && op.body?.k === 'fcn' && local?.binding.k === 'recursive') return unary(op.body, local.at);
+  if (op?.k === 'op' && op.body?.k === 'fcn' && local?.binding.k === 'recursive') return { fn: op.body, env: local.at };
   const next = follow(g, x, ctx);
   return next === undefined ? undefined : functionBehind(g, next.x, next.ctx);
 }

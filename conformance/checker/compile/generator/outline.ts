@@ -1,7 +1,7 @@
 /** Compiles an expression as a top-level function that takes its free names as arguments. */
 import type { OpSym, ParamSym, X } from '../../semantics/ir.ts';
 import { primed } from './arguments.ts';
-import { type Binding, type Closure, type Code, type Ctx, type Env, forced, isSimple, lookup } from './code.ts';
+import { type At, type Binding, type Closure, type Code, type Ctx, type Env, forced, isSimple, lookup } from './code.ts';
 import type { Gen } from './gen.ts';
 
 /** A function whose body is still to be compiled. */
@@ -18,12 +18,6 @@ export interface Outline {
   readonly hasLazyValues: boolean;
 }
 
-/** An expression with its context. */
-export interface At {
-  readonly x: X;
-  readonly ctx: Ctx;
-}
-
 /** Prepares the function for an expression. @returns undefined if the expression needs something that cannot be passed */
 export function outline(g: Gen, x: X, outer: Ctx): Outline | undefined {
   const part = outlineAll(g, [{ x, ctx: outer }], outer);
@@ -31,12 +25,7 @@ export function outline(g: Gen, x: X, outer: Ctx): Outline | undefined {
 }
 
 /** Like `outline`, for several expressions with their own environments. @param own a value that the caller makes a parameter */
-export function outlineAll(
-  g: Gen,
-  parts: readonly At[],
-  outer: Ctx,
-  own?: Code,
-): (Outline & { readonly envs: readonly (Env | undefined)[] }) | undefined {
+export function outlineAll(g: Gen, parts: readonly At[], outer: Ctx, own?: Code): (Outline & { envs: (Env | undefined)[] }) | undefined {
   const ctx: Ctx = { ...g.root(outer.mode, true, outer.assigned), cached: outer.cached };
   const isOneState = parts.every((at) => !primed(g.analysis, at.x, at.ctx.env));
   const surroundings = new Surroundings(g, outer, ctx, isOneState, own);
@@ -156,7 +145,7 @@ class Surroundings {
     if (!isSimple(code.js)) return undefined;
     const js = this.parameter(code.js);
     const element = member && { member: { variable: member.variable, js, ordinal: undefined, head: out.nested() } };
-    return { k: 'code', code: { js, rep, ...(lazy === true ? { lazy } : {}), ...element } };
+    return { k: 'code', code: { js, rep, lazy, ...element } };
   }
 
   private parameter(value: string): string {

@@ -4,44 +4,14 @@ import { formatLoc, type Loc, TlaError } from '../../common/errors.ts';
 import type { Run } from '../../semantics/run.ts';
 import { FALSE, Heap, TRUE } from '../../values/heap.ts';
 import { LayoutMismatch } from '../runtime/layout.ts';
-import { type Listing, listing } from '../runtime/listing.ts';
+import { listing } from '../runtime/listing.ts';
 import type { Gen } from './gen.ts';
-
-/** The functions that generated code sees, by the names that it uses. */
-interface Runtime extends Listing {
-  readonly I: (n: number) => number;
-  readonly N: (id: number, loc: number, operator?: string) => number;
-  readonly B: (id: number, loc: number) => boolean;
-  readonly OV: (n: number, loc: number) => number;
-  readonly MUL: (a: number, b: number, loc: number) => number;
-  readonly DIV: (a: number, b: number, loc: number) => number;
-  readonly MOD: (a: number, b: number, loc: number) => number;
-  readonly POW: (a: number, b: number, loc: number) => number;
-  readonly AT: (f: number, n: number) => number;
-  readonly CAT: (a: number, b: number) => number;
-  readonly TUPLE: (id: number, n: number, loc: number) => void;
-  readonly SORT: (s: number, before: (a: number, b: number) => boolean) => number;
-  readonly UPDATED: (f: number, changes: ReadonlyMap<number, number>) => number;
-  readonly LAZY: (f: () => number) => () => number;
-  readonly FORCE: (p: number | (() => number)) => number;
-  readonly RESULT: (results: Results, args: readonly unknown[]) => Result;
-  readonly inConst: (cache: { bits: Uint8Array }, set: number, id: number) => boolean;
-  readonly KEEP: (table: { of: Int32Array }, at: number, id: number) => void;
-  readonly among: (elements: Int32Array, id: number) => boolean;
-  readonly pos: (dom: number, id: number, loc: number) => number;
-  readonly outside: (id: number, loc: number) => never;
-  readonly mismatch: (variable: number) => never;
-  readonly fail: (message: string, loc: number) => never;
-  readonly unchanged: (key: number, loc: number) => void;
-  readonly assertFailed: (message: number, loc: number) => never;
-  readonly print: (text: string) => void;
-}
 
 const MIN = -2147483648;
 const MAX = 2147483647;
 
-/** Builds the runtime for one program. Generated code refers to `locs` by index. */
-function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (text: string) => void): Runtime {
+/** The functions that generated code sees, by the names that it uses. It refers to `locs` by index. */
+function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (text: string) => void): object {
   const fail = (message: string, loc: number): never => {
     throw new TlaError('evaluation', message, locs[loc]);
   };
@@ -49,17 +19,14 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     ...arithmetic(heap, fail),
     ...sequences(heap, fail),
     ...listing(heap, locs),
-    LAZY: (f) => {
+    LAZY: (f: () => number) => {
       let value: number | undefined;
-      return () => {
-        value ??= f();
-        return value;
-      };
+      return () => (value ??= f());
     },
-    FORCE: (p) => (typeof p === 'number' ? p : p()),
+    FORCE: (p: number | (() => number)) => (typeof p === 'number' ? p : p()),
     RESULT: resultOf,
-    UPDATED: (f, changes) => updated(heap, f, changes),
-    inConst: (cache, set, id) => {
+    UPDATED: (f: number, changes: ReadonlyMap<number, number>) => updated(heap, f, changes),
+    inConst: (cache: { bits: Uint8Array }, set: number, id: number) => {
       if ((id & 1) === 1) return heap.has(set, id);
       const i = id >> 1;
       if (i >= cache.bits.length) {
@@ -74,7 +41,7 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
       return answer;
     },
     // Stores a value in a memo table, where -2 marks an empty entry.
-    KEEP: (table, at, id) => {
+    KEEP: (table: { of: Int32Array }, at: number, id: number) => {
       if (at < 0 || Heap.isDeferred(heap, id)) return;
       if (at >= table.of.length) {
         const larger = new Int32Array(at * 2 + 64).fill(-2);
@@ -83,20 +50,20 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
       }
       table.of[at] = id;
     },
-    among: (elements, id) => elements.some((one) => heap.eq(one, id)),
-    pos: (dom, id, loc) => {
+    among: (elements: Int32Array, id: number) => elements.some((one) => heap.eq(one, id)),
+    pos: (dom: number, id: number, loc: number) => {
       const i = heap.posIn(dom, id);
       if (i < 0) fail(`${heap.toText(id)} is outside the function's domain ${heap.toText(dom)}`, loc);
       return i;
     },
-    outside: (id, loc) => fail(`${heap.toText(id)} is outside the function's domain`, loc),
-    mismatch: (variable) => {
+    outside: (id: number, loc: number) => fail(`${heap.toText(id)} is outside the function's domain`, loc),
+    mismatch: (variable: number) => {
       throw new LayoutMismatch(variable);
     },
     fail,
     unchanged: unchangedBy(heap, run, locs),
-    assertFailed: (message, loc) => fail(`Assertion failed: ${heap.toText(message)}`, loc),
-    print: (text) => {
+    assertFailed: (message: number, loc: number) => fail(`Assertion failed: ${heap.toText(message)}`, loc),
+    print: (text: string) => {
       if (!run.isQuiet) onPrint(text);
     },
   };
@@ -136,7 +103,7 @@ function resultOf(results: Results, args: readonly unknown[]): Result {
 }
 
 /** Warns of an EXCEPT for a key that is not in the domain, once for each place. */
-function unchangedBy(heap: Heap, run: Run, locs: readonly Loc[]): Runtime['unchanged'] {
+function unchangedBy(heap: Heap, run: Run, locs: readonly Loc[]): (key: number, loc: number) => void {
   const known = new Set<number>();
   return (key, loc) => {
     if (known.has(loc)) return;
@@ -148,33 +115,33 @@ function unchangedBy(heap: Heap, run: Run, locs: readonly Loc[]): Runtime['uncha
 
 type Fail = (message: string, loc: number) => never;
 
-function arithmetic(heap: Heap, fail: Fail): Pick<Runtime, 'I' | 'N' | 'B' | 'OV' | 'MUL' | 'DIV' | 'MOD' | 'POW'> {
+function arithmetic(heap: Heap, fail: Fail): object {
   const OV = (n: number, loc: number): number =>
     n >= MIN && n <= MAX ? n : fail('Overflow: the result is not an integer of 32 bits', loc);
   return {
-    I: (n) => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n)),
-    N: (id, loc, operator) => {
+    I: (n: number) => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n)),
+    N: (id: number, loc: number, operator?: string) => {
       if ((id & 1) === 1) return id >> 1;
       if (heap.isInt(id)) return heap.intVal(id);
       const expected = operator === undefined ? 'An integer is expected here' : `${operator} needs integers`;
       return fail(`${expected}, but the value is ${heap.toText(id)}`, loc);
     },
-    B: (id, loc) => {
+    B: (id: number, loc: number) => {
       if (id === TRUE) return true;
       return id === FALSE ? false : fail(`A boolean is expected here, but the value is ${heap.toText(id)}`, loc);
     },
     OV,
-    MUL: (a, b, loc) => {
+    MUL: (a: number, b: number, loc: number) => {
       const n = a * b;
       return OV(n === 0 ? 0 : n, loc);
     },
-    DIV: (a, b, loc) => (b === 0 ? fail('Division by zero', loc) : OV(Math.floor(a / b) + 0, loc)),
-    MOD: (a, b, loc) => {
+    DIV: (a: number, b: number, loc: number) => (b === 0 ? fail('Division by zero', loc) : OV(Math.floor(a / b) + 0, loc)),
+    MOD: (a: number, b: number, loc: number) => {
       if (b <= 0) fail(`% needs a positive number as its second argument, not ${b}`, loc);
       const r = a % b;
       return r < 0 ? r + b : r + 0;
     },
-    POW: (a, b, loc) => {
+    POW: (a: number, b: number, loc: number) => {
       if (b < 0) fail(`^ needs a natural number as its second argument, not ${b}`, loc);
       if (a === 0 && b === 0) fail('0^0 is undefined', loc);
       if (a === 0 || a === 1) return a;
@@ -198,19 +165,19 @@ function insertionSort(items: number[], before: (a: number, b: number) => boolea
   });
 }
 
-function sequences(heap: Heap, fail: Fail): Pick<Runtime, 'AT' | 'CAT' | 'TUPLE' | 'SORT'> {
+function sequences(heap: Heap, fail: Fail): object {
   const I = (n: number): number => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n));
   return {
-    AT: (f, n) => heap.apply(f, I(n)),
-    CAT: (a, b) =>
+    AT: (f: number, n: number) => heap.apply(f, I(n)),
+    CAT: (a: number, b: number) =>
       heap.kind(a) === heap.kind(heap.str('')) && heap.kind(b) === heap.kind(a)
         ? heap.str(heap.strVal(a) + heap.strVal(b))
         : heap.concat(a, b),
-    TUPLE: (id, n, loc) => {
+    TUPLE: (id: number, n: number, loc: number) => {
       if (!heap.isSeq(id) || heap.len(id) !== n)
         fail(`A tuple of ${n} components is expected here, but the value is ${heap.toText(id)}`, loc);
     },
-    SORT: (s, before) => {
+    SORT: (s: number, before: (a: number, b: number) => boolean) => {
       const items = Array.from({ length: heap.len(s) }, (_, i) => heap.at(s, i + 1));
       if (items.length <= MAX_INSERTED) insertionSort(items, before);
       else items.sort((a, b) => (before(a, b) ? -1 : before(b, a) ? 1 : 0));
@@ -222,11 +189,11 @@ function sequences(heap: Heap, fail: Fail): Pick<Runtime, 'AT' | 'CAT' | 'TUPLE'
 }
 
 /** One runtime per table of locations, shared by all constants that are evaluated while a program is compiled. */
-const runtimes = new WeakMap<readonly Loc[], { readonly onPrint: OnPrint; readonly rt: Runtime }>();
+const runtimes = new WeakMap<readonly Loc[], { readonly onPrint: OnPrint; readonly rt: object }>();
 
 type OnPrint = (text: string) => void;
 
-function runtimeFor(g: Gen, onPrint: OnPrint): Runtime {
+function runtimeFor(g: Gen, onPrint: OnPrint): object {
   const { locs } = g.link;
   const known = runtimes.get(locs);
   if (known?.onPrint === onPrint) return known.rt;
@@ -236,7 +203,7 @@ function runtimeFor(g: Gen, onPrint: OnPrint): Runtime {
 }
 
 /** Stands in for `Buffers` while constants are evaluated. */
-const NO_STATE = { es: 1, et: 0 };
+const NO_STATE = { currentVersion: 1, nextVersion: 0 };
 
 /** Turns the text of a function body, with the globals of its generator, into a function. */
 export function link(g: Gen, body: string, onPrint: OnPrint): { readonly run: unknown; readonly text: string } {

@@ -2,8 +2,8 @@
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import type { OpSym, VarSym, X } from '../../semantics/ir.ts';
-import { LayoutMismatch, type Shape } from '../runtime/layout.ts';
-import { type Code, type Ctx, type Instances, lookup } from './code.ts';
+import { LayoutMismatch, type Shape, shapeKey } from '../runtime/layout.ts';
+import { type Closure, type Code, type Ctx, closureAt, type Instances, konst, type Mode } from './code.ts';
 import type { Gen } from './gen.ts';
 
 /** The most nodes in an index of a path. */
@@ -17,13 +17,9 @@ export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   if (g.analysis.dependsOnRun(op.body)) return false;
   // An instance's substitution that prints must be evaluated at each use.
   if (op.substitute === true && g.analysis.shows(op.body)) return false;
-  if (
-    (op.body.k === 'quant' ? g.weights.of(op.body) : g.analysis.size(op.body)) < g.thresholds.sharedDefinition ||
-    !g.analysis.loops(op.body) ||
-    !g.analysis.varies(op.body) ||
-    g.analysis.hasPrime(op.body)
-  )
-    return false;
+  const size = op.body.k === 'quant' ? g.weights.of(op.body) : g.analysis.size(op.body);
+  if (size < g.thresholds.sharedDefinition) return false;
+  if (!g.analysis.loops(op.body) || !g.analysis.varies(op.body) || g.analysis.hasPrime(op.body)) return false;
   // A function over a set that cannot be enumerated is only ever applied.
   return op.body.k !== 'fcn' || op.body.bounds.every((b) => enumerable(g, b.set));
 }
@@ -105,49 +101,40 @@ export function keysOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
 
 /** JavaScript for the key at a position of a segment. */
 export function keyAt(p: Path, position: string): string {
-  const element = `${segmentName(p.v.index)}.${p.buffer.toLowerCase()}[${position}]`;
+  const element = `${segmentName(p.v.index)}.${p.buffer === 'S' ? 'current' : 'next'}.items[${position}]`;
   return isBag(p) ? `H.elem(${element}, 0)` : element;
 }
 
 /** The path of an expression, if it is a variable or a part of one that the layout splits into slots. */
 export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
+  const ofClosure = (c: Closure | undefined): Path | undefined => c && pathOf(g, c.x, { ...ctx, env: c.env });
   switch (x.k) {
     case 'ref': {
-      if (x.sym.k === 'var') return variablePath(g, x.sym, ctx, x.loc);
-      if (x.sym.k !== 'param') return undefined;
-      const found = lookup(ctx.env, x.sym);
-      return found?.binding.k === 'closure' ? pathOf(g, found.binding.x, { ...ctx, env: found.binding.env }) : undefined;
+      if (x.sym.k !== 'var') return ofClosure(closureAt(ctx.env, x.sym));
+      const buffer = g.buffer(x.sym, ctx, x.loc);
+      return buffer && slotsOfVariable(g, x.sym, buffer, ctx);
     }
     case 'call': {
       const { op } = x;
       if (op.k !== 'op' || op.params.length > 0 || op.body === undefined || op.recursive || isShared(g, op, ctx)) return undefined;
-      if (!op.captures) return pathOf(g, op.body, { ...ctx, env: undefined });
-      const found = lookup(ctx.env, op);
-      return found?.binding.k === 'closure' ? pathOf(g, found.binding.x, { ...ctx, env: found.binding.env }) : undefined;
+      return op.captures ? ofClosure(closureAt(ctx.env, op)) : pathOf(g, op.body, { ...ctx, env: undefined });
     }
     case 'prim':
       return x.op === "'" && x.args[0] !== undefined ? pathOf(g, x.args[0], { ...ctx, mode: 'T' }) : undefined;
+    case 'dot':
     case 'fcnApply': {
       // If this is not a path, the index is compiled again, which would be exponential for nested indices.
-      if (g.analysis.size(x.arg) > MAX_INDEX) return undefined;
-      const p = pathOf(g, x.fn, ctx);
+      if (x.k === 'fcnApply' && g.analysis.size(x.arg) > MAX_INDEX) return undefined;
+      const p = pathOf(g, x.k === 'dot' ? x.rec : x.fn, ctx);
       if (p === undefined || p.shape.k === 'atom' || p.shape.k === 'set') return undefined;
-      return step(g, p, g.gen(x.arg, ctx), ctx, x.loc);
-    }
-    case 'dot': {
-      const p = pathOf(g, x.rec, ctx);
-      if (p === undefined || p.shape.k === 'atom' || p.shape.k === 'set') return undefined;
-      const id = g.heap.str(x.field);
-      return step(g, p, { js: String(id), rep: 'id', konst: id }, ctx, x.loc);
+      return step(g, p, x.k === 'dot' ? konst(g.heap.str(x.field)) : g.gen(x.arg, ctx), ctx, x.loc);
     }
     default:
       return undefined;
   }
 }
 
-function variablePath(g: Gen, v: VarSym, ctx: Ctx, loc: Loc): Path | undefined {
-  const buffer = g.buffer(v, ctx, loc);
-  if (buffer === undefined) return undefined;
+export function slotsOfVariable(g: Gen, v: VarSym, buffer: Mode, ctx: Ctx): Path {
   return { v, buffer, offset: String(g.layout.base[v.index]), shape: nth(g.layout.shapes, v.index), isRecorded: isRecorded(g, ctx) };
 }
 
@@ -155,11 +142,8 @@ function variablePath(g: Gen, v: VarSym, ctx: Ctx, loc: Loc): Path | undefined {
 export function step(g: Gen, p: Path, a: Code, ctx: Ctx, loc: Loc): Path {
   const { shape } = p;
   if (shape.k === 'rec') {
-    const i = a.konst === undefined ? -1 : shape.fields.indexOf(a.konst);
-    if (i >= 0) {
-      const before = shape.elems.slice(0, i).reduce((n, e) => n + e.size, 0);
-      return { ...p, offset: plus(p.offset, String(before)), shape: nth(shape.elems, i) };
-    }
+    const field = elementsOf(shape).find(({ key }) => key === a.konst);
+    if (field !== undefined) return { ...p, offset: plus(p.offset, String(field.offset)), shape: field.elem };
     // A field that is chosen at run time needs slots of equal shape, so the variable must not be flattened.
     throw new LayoutMismatch(p.v.index);
   }
@@ -168,8 +152,16 @@ export function step(g: Gen, p: Path, a: Code, ctx: Ctx, loc: Loc): Path {
   return { ...p, offset: plus(p.offset, times(at, shape.elem.size)), shape: shape.elem };
 }
 
+type FunctionShape = Extract<Shape, { k: 'fn' }>;
+
+/** The position of a key of EXCEPT, which is -1 outside of the domain. */
+export function positionOfKey(g: Gen, shape: FunctionShape, key: Code, ctx: Ctx): string {
+  const search = (id: string): string => `H.posIn(${shape.dom}, ${id})`;
+  return g.tmpJs(ctx, positionOf(g, shape, key, ctx, search));
+}
+
 /** The position of an argument in a constant domain. `fallback` generates the general lookup. */
-export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, ctx: Ctx, fallback: (id: string) => string): string {
+export function positionOf(g: Gen, shape: FunctionShape, a: Code, ctx: Ctx, fallback: (id: string) => string): string {
   if (a.konst !== undefined) {
     const i = shape.keys.indexOf(a.konst);
     if (i >= 0) return String(i);
@@ -181,21 +173,17 @@ export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, 
   const n = shape.keys.length;
   const interval = lo !== undefined && shape.keys.every((k, i) => k === lo + 2 * i && (k & 1) === 1);
   if (interval && a.rep === 'int') {
-    const t = g.tmp(ctx, { js: a.js, rep: 'int' }).js;
+    const t = g.tmpJs(ctx, a.js);
     const low = (lo ?? 0) >> 1;
     return `(${t} >= ${low} && ${t} <= ${low + n - 1} ? ${low === 0 ? t : `${t} - ${low}`} : ${fallback(`I(${t})`)})`;
   }
-  const t = g.tmp(ctx, { js: g.toId(a), rep: 'id' }).js;
+  const t = g.tmpJs(ctx, g.toId(a));
   if (n > g.thresholds.unrolled) return fallback(t);
   return `(${shape.keys.map((k, i) => `${t} === ${k} ? ${i} : `).join('')}${fallback(t)})`;
 }
 
 /** Like `positionOf`, for an action parameter. Undefined if any instance's value is outside the domain. */
-function instancePosition(
-  g: Gen,
-  { dom, keys }: Extract<Shape, { k: 'fn' }>,
-  { js, values, positions, head }: Instances,
-): string | undefined {
+function instancePosition(g: Gen, { dom, keys }: FunctionShape, { js, values, positions, head }: Instances): string | undefined {
   const known = positions.get(dom);
   if (known !== undefined) return known;
   // Comparing the values could fail, even if a guard keeps the action from ever using them as keys.
@@ -219,20 +207,21 @@ function times(a: string, n: number): string {
 
 /** The name of a generated function that assembles a value of this shape from its slots. */
 export function boxFunction(g: Gen, shape: Shape): string {
-  const key = `box/${shapeKey(shape)}`;
-  const known = g.functions.get(key);
-  if (known !== undefined) return known;
-  const name = g.name('box');
-  g.functions.set(key, name);
-  const parts = elementsOf(shape).map(({ elem, offset }) =>
-    elem.k === 'atom' ? `b[o + ${offset}]` : `${boxFunction(g, elem)}(b, o + ${offset})`,
-  );
-  // Nested values are built before the stack of the heap is used.
-  const locals = parts.map((p, i) => `const e${i} = ${p};`).join(' ');
-  const pushes = parts.map((_, i) => `H.push(e${i});`).join(' ');
-  const dom = shape.k === 'fn' ? shape.dom : shape.k === 'rec' ? shape.shape : 0;
-  g.link.globals.line(`function ${name}(b, o) { ${locals} const z = H.begin(); ${pushes} return H.fnFrom(${dom}, z); }`);
-  return name;
+  return g.declareOnce(`box/${shapeKey(shape)}`, 'box', (name) => {
+    const parts = elementsOf(shape).map(({ elem, offset }) =>
+      elem.k === 'atom' ? `b[o + ${offset}]` : `${boxFunction(g, elem)}(b, o + ${offset})`,
+    );
+    // Nested values are built before the stack of the heap is used.
+    const locals = parts.map((p, i) => `const e${i} = ${p};`).join(' ');
+    const pushes = parts.map((_, i) => `H.push(e${i});`).join(' ');
+    const dom = shape.k === 'fn' ? shape.dom : shape.k === 'rec' ? shape.shape : 0;
+    g.link.globals.line(`function ${name}(b, o) { ${locals} const z = H.begin(); ${pushes} return H.fnFrom(${dom}, z); }`);
+  });
+}
+
+/** The path of each element, by its key. */
+export function partsOfPath(p: Path): ReadonlyMap<number, Path> {
+  return new Map(elementsOf(p.shape).map(({ key, elem, offset }) => [key, { ...p, offset: `${p.offset} + ${offset}`, shape: elem }]));
 }
 
 /** The elements of a shape with their offsets. */
@@ -248,29 +237,13 @@ export function elementsOf(shape: Shape): readonly { readonly key: number; reado
   });
 }
 
-export function shapeKey(shape: Shape): string {
-  switch (shape.k) {
-    case 'atom':
-    case 'set':
-      return shape.k;
-    case 'fn':
-      return `fn(${shape.dom},${shapeKey(shape.elem)})`;
-    case 'rec':
-      return `rec(${shape.shape},${shape.elems.map(shapeKey).join(',')})`;
-  }
-}
-
 /** The name of a generated function that writes a value to slots. It throws LayoutMismatch if the value has another shape. */
 export function spreadFunction(g: Gen, shape: Shape): string {
-  const key = `spread/${shapeKey(shape)}`;
-  const known = g.functions.get(key);
-  if (known !== undefined) return known;
-  const name = g.name('spread');
-  g.functions.set(key, name);
-  const dom = shape.k === 'fn' ? shape.dom : shape.k === 'rec' ? shape.shape : 0;
-  const body = elementsOf(shape).map(({ elem, offset }, i) =>
-    elem.k === 'atom' ? `b[o + ${offset}] = H.fnValue(f, ${i});` : `${spreadFunction(g, elem)}(b, o + ${offset}, H.fnValue(f, ${i}), v);`,
-  );
-  g.link.globals.line(`function ${name}(b, o, f, v) { if (!H.isFn(f) || H.domain(f) !== ${dom}) mismatch(v); ${body.join(' ')} }`);
-  return name;
+  return g.declareOnce(`spread/${shapeKey(shape)}`, 'spread', (name) => {
+    const dom = shape.k === 'fn' ? shape.dom : shape.k === 'rec' ? shape.shape : 0;
+    const body = elementsOf(shape).map(({ elem, offset }, i) =>
+      elem.k === 'atom' ? `b[o + ${offset}] = H.fnValue(f, ${i});` : `${spreadFunction(g, elem)}(b, o + ${offset}, H.fnValue(f, ${i}), v);`,
+    );
+    g.link.globals.line(`function ${name}(b, o, f, v) { if (!H.isFn(f) || H.domain(f) !== ${dom}) mismatch(v); ${body.join(' ')} }`);
+  });
 }

@@ -1,29 +1,26 @@
 /** Operators of FiniteSetsExt, Functions, SequencesExt, Bags and BagsExt that the engine computes itself, in TLC's order. */
-import { type Loc, TlaError } from '../../common/errors.ts';
-import type { Arg } from '../../semantics/ir.ts';
+import type { Loc } from '../../common/errors.ts';
+import type { Arg, X } from '../../semantics/ir.ts';
 import { Heap, K_LONG, TRUE } from '../../values/heap.ts';
-import { forEach } from '../collections/sets.ts';
-import { bool, type Code, type Ctx } from '../generator/code.ts';
+import { fail } from '../../values/storage.ts';
+import { parameterAt } from '../analysis/forms.ts';
+import { forEach, type Round } from '../collections/sets.ts';
+import { bool, type Code, type Ctx, id, int } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 import {
-  accumulate,
   applyOperator,
+  callNative,
   elementsOf,
-  id,
-  int,
+  functionOf,
   library,
   type Native,
   type NativeTable,
-  operator,
   orders,
-  overSequence,
   passed,
   pushed,
-  sequence,
   sequenceOf,
   setOf,
-  shared,
   value,
   wrongArgument,
 } from './support.ts';
@@ -77,70 +74,75 @@ export class Selection {
   }
 }
 
-/** FoldSet(op, base, S): from the first element on, the accumulator on the right. */
-function foldSet(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const base = g.tmpJs(ctx, g.id(value(args, 1), ctx));
-  return accumulate(g, base, ctx, (scope, body) => {
-    forEach(g, value(args, 2), scope, (e, inner) => body(inner, (acc) => applyOperator(g, operator(args, 0), [e, acc], inner, loc)));
-  });
+/** Emits a loop, and compiles each of its rounds. */
+type Walk = (scope: Ctx, round: Round) => void;
+
+/**
+ * Defines a fold whose first argument is the operator.
+ * @param side the operand that gets the accumulator
+ * @param start evaluates the other arguments in their order
+ */
+function folding(side: 'left' | 'right', start: (...call: Parameters<Native>) => { readonly base: string; readonly walk: Walk }): Native {
+  return (g, args, ctx, loc) => {
+    const { base, walk } = start(g, args, ctx, loc);
+    const acc = id(g.name('a'));
+    walk(g.openBranch(ctx, `let ${acc.js} = ${base};`, ''), (e, inner) => {
+      const next = applyOperator(g, args[0], side === 'left' ? [acc, e] : [e, acc], inner, loc);
+      inner.block.out.line(`${acc.js} = ${g.toId(next)};`);
+    });
+    return acc;
+  };
 }
 
+/** FoldSet(op, base, S), from the first element on. */
+const foldSet = folding('right', (g, args, ctx) => ({
+  base: g.computed(value(args, 1), ctx),
+  walk: (scope, round) => forEach(g, value(args, 2), scope, round),
+}));
+
 /** FoldFunctionOnSet(op, base, f, S), the values of f in the order of S. */
-function foldFunctionOnSet(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const base = g.tmpJs(ctx, g.id(value(args, 1), ctx));
+const foldFunctionOnSet = folding('right', (g, args, ctx, loc) => {
+  const base = g.computed(value(args, 1), ctx);
   const fn = value(args, 2);
   // A function literal is applied in place, because its domain may be infinite.
   const literal = unfold(g, fn, ctx, true).x.k === 'fcn';
-  const f = literal ? '' : g.tmpJs(ctx, g.id(fn, ctx));
-  if (!literal) ctx.block.out.line(`${g.at(loc, `${shared(g, 'foldedFunction', foldedFunction)}(H, ${f})`)};`);
+  const f = literal ? '' : g.computed(fn, ctx);
+  if (!literal) ctx.block.out.line(`${callNative(g, loc, foldedSize, [f, '"FoldFunctionOnSet"'])};`);
   const set = g.constantOf(value(args, 3));
   if (set !== undefined && !g.heap.isSet(set))
-    return g.fail(ctx, `FoldFunctionOnSet needs a set as its fourth argument, not ${g.heap.toText(set)}`, loc);
-  return accumulate(g, base, ctx, (scope, body) => {
-    forEach(g, value(args, 3), scope, (e, inner) => {
-      body(inner, (acc) => {
-        const sym = { k: 'param', name: 'i', arity: 0, loc } as const;
-        const v = literal
-          ? g.gen({ k: 'fcnApply', fn, arg: { k: 'ref', sym, loc }, loc }, g.bind(inner, sym, e))
-          : id(g.at(loc, `H.apply(${f}, ${g.toId(e)})`));
-        return applyOperator(g, operator(args, 0), [g.tmp(inner, v), acc], inner, loc);
-      });
-    });
-  });
-}
-
-function foldedFunction(heap: Heap, f: number): void {
-  if (!heap.isFn(f)) wrongArgument(heap, 'third', 'FoldFunctionOnSet', 'function', f);
-}
+    g.fail(ctx, `FoldFunctionOnSet needs a set as its fourth argument, not ${g.heap.toText(set)}`, loc);
+  const imageOf = (e: Code, inner: Ctx): Code => {
+    if (!literal) return id(g.at(loc, `H.apply(${f}, ${g.toId(e)})`));
+    const sym = parameterAt(loc);
+    return g.gen({ k: 'fcnApply', fn, arg: { k: 'ref', sym, loc }, loc }, g.bind(inner, sym, e));
+  };
+  return { base, walk: (scope, round) => forEach(g, value(args, 3), scope, (e, inner) => round(g.tmp(inner, imageOf(e, inner)), inner)) };
+});
 
 /** FoldFunction(op, base, f): all values, in the order of the domain. */
-function foldFunction(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const base = g.tmpJs(ctx, g.id(value(args, 1), ctx));
-  const f = g.tmpJs(ctx, g.id(value(args, 2), ctx));
-  const size = shared(g, 'functionSize', functionSize);
-  return accumulate(g, base, ctx, (scope, body) => {
+const foldFunction = folding('right', (g, args, ctx, loc) => {
+  const base = g.computed(value(args, 1), ctx);
+  const f = g.computed(value(args, 2), ctx);
+  const size = g.tmpJs(ctx, callNative(g, loc, foldedSize, [f, '"FoldFunction"']));
+  const walk: Walk = (scope, round) => {
     const i = g.name('i');
-    const inner = g.loop(scope);
-    const e = g.tmp(inner, id(`H.fnValue(${f}, ${i})`));
-    body(inner, (acc) => applyOperator(g, operator(args, 0), [e, acc], inner, loc));
-    scope.block.out.enclose(`for (let ${i} = 0, ${i}n = ${g.at(loc, `${size}(H, ${f})`)}; ${i} < ${i}n; ${i}++) {`, inner);
-  });
-}
+    const inner = g.openLoop(scope, `for (let ${i} = 0; ${i} < ${size}; ${i}++) {`);
+    round(g.tmp(inner, id(`H.fnValue(${f}, ${i})`)), inner);
+  };
+  return { base, walk };
+});
 
-function functionSize(heap: Heap, f: number): number {
-  return heap.isFn(f) ? heap.fnSize(f) : wrongArgument(heap, 'third', 'FoldFunction', 'function', f);
+function foldedSize(heap: Heap, f: number, name: string): number {
+  return heap.isFn(f) ? heap.fnSize(f) : wrongArgument(heap, 'third', name, 'function', f);
 }
 
 /** Quantify(S, P): counts without building a set. */
 function quantify(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   const n = g.name('n');
-  const scope = g.branch(ctx);
-  forEach(g, value(args, 0), scope, (e, inner) => {
-    const test = g.toBool(applyOperator(g, operator(args, 1), [e], inner, loc), loc);
+  forEach(g, value(args, 0), g.openBranch(ctx, `let ${n} = 0;`, ''), (e, inner) => {
+    const test = g.toBool(applyOperator(g, args[1], [e], inner, loc), loc);
     inner.block.out.line(`if (${test}) ${n}++;`);
   });
-  ctx.block.out.line(`let ${n} = 0;`);
-  ctx.block.out.parts.push(scope.block.out);
   return int(n);
 }
 
@@ -164,18 +166,16 @@ function extreme(name: string, sign: 1 | -1): (heap: Heap, set: number) => numbe
 
 function isInjective(heap: Heap, f: number): boolean {
   if (!heap.isFn(f)) wrongArgument(heap, '', 'IsInjective', 'function', f);
-  return areDistinct(
-    heap,
-    Array.from({ length: heap.fnSize(f) }, (_, i) => heap.fnValue(f, i)),
-  );
+  const values = Array.from({ length: heap.fnSize(f) }, (_, i) => heap.fnValue(f, i));
+  return areDistinct(heap, values);
 }
 
 /** For a record set, TLC's IsInjective compares the sets of its fields. */
 const injective: Native = (g, args, ctx, loc) => {
   const { x, ctx: at } = unfold(g, value(args, 0), ctx);
-  if (x.k !== 'recordSet') return library('IsInjective', isInjective, 'bool')(g, args, ctx, loc);
-  const fields = x.fields.map((f) => g.id(f.value, { ...at, block: ctx.block }));
-  return bool(g.at(loc, `${shared(g, 'areDistinct', areDistinct)}(H, [${fields.join(', ')}])`));
+  if (x.k !== 'recordSet') return library(isInjective, 'bool')(g, args, ctx, loc);
+  const fields = x.fields.map((f) => g.id(f.value, at));
+  return bool(callNative(g, loc, areDistinct, [`[${fields.join(', ')}]`]));
 };
 
 function areDistinct(heap: Heap, values: readonly number[]): boolean {
@@ -187,12 +187,8 @@ function antiFunction(heap: Heap, f: number): number {
   if (!heap.isFn(f)) wrongArgument(heap, 'first', 'AntiFunction', 'function', f);
   const keys = elementsOf(heap, heap.domain(f));
   const back = new Map(keys.map((key, i) => [heap.fnValue(f, i), key] as const));
-  if (back.size < keys.length)
-    throw new TlaError('evaluation', `AntiFunction cannot invert ${heap.toText(f)}, because two keys have the same value`);
-  const domain = setOf(heap, [...back.keys()]);
-  const base = heap.begin();
-  for (const v of elementsOf(heap, domain)) heap.push(back.get(v) ?? 0);
-  return heap.fnFrom(domain, base);
+  if (back.size < keys.length) return fail(`AntiFunction cannot invert ${heap.toText(f)}, because two keys have the same value`);
+  return functionOf(heap, back);
 }
 
 /** TLC's Permutations(S): all bijections of a finite set onto itself, as functions. */
@@ -204,29 +200,22 @@ export function permutations(heap: Heap, set: number): number {
 
 /** ChooseUnique(S, P): the only element with P. If there is none, TLC names the place in the community's module. */
 const chooseUnique: Native = (g, args, ctx, loc) => {
-  const set = g.tmpJs(ctx, g.id(value(args, 0), ctx));
-  const test = passed(g, operator(args, 1), 1, ctx, loc);
-  return id(g.at(loc, `${shared(g, 'ChooseUnique', unique)}(H, SET(${set}, ${g.loc(loc)}), ${test})`));
+  const set = g.computed(value(args, 0), ctx);
+  return id(callNative(g, loc, unique, [`SET(${set}, ${g.loc(loc)})`, passed(g, args[1], ctx, loc)]));
 };
 
 function unique(heap: Heap, set: number, test: (e: number) => number): number {
   const [found, another] = elementsOf(heap, set).filter((e) => test(e) === TRUE);
   if (found !== undefined && another === undefined) return found;
-  throw new TlaError(
-    'evaluation',
-    `ChooseUnique found ${found === undefined ? 'no' : 'more than one'} element that satisfies its condition`,
-  );
+  return fail(`ChooseUnique found ${found === undefined ? 'no' : 'more than one'} element that satisfies its condition`);
 }
 
 /** The set that a fold of module Folds goes through. */
-const folded: Native = (g, args, ctx, loc) => {
-  const js = g.any(value(args, 0), ctx);
-  return { js: g.at(loc, `${shared(g, 'folded', foldedSet)}(H, ${js})`), rep: 'id', lazy: true };
-};
+const folded: Native = (g, args, ctx, loc) => ({ ...id(callNative(g, loc, foldedSet, [g.any(value(args, 0), ctx)])), lazy: true });
 
 function foldedSet(heap: Heap, set: number): number {
   if (heap.isSet(set)) return set;
-  throw new TlaError('evaluation', `A fold needs a set, not ${heap.toText(set)}`);
+  return fail(`A fold needs a set, not ${heap.toText(set)}`);
 }
 
 export const FOLDS: NativeTable = { Folded: folded };
@@ -235,14 +224,14 @@ export const FINITE_SETS_EXT: NativeTable = {
   ChooseUnique: chooseUnique,
   FoldSet: foldSet,
   Quantify: quantify,
-  kSubset: (g, args, ctx, loc) => ({ ...library('kSubset', kSubset)(g, args, ctx, loc), lazy: true }),
-  Max: library('Max', extreme('Max', 1), 'int'),
-  Min: library('Min', extreme('Min', -1), 'int'),
+  kSubset: (g, args, ctx, loc) => ({ ...library(kSubset)(g, args, ctx, loc), lazy: true }),
+  Max: library(extreme('Max', 1), 'int'),
+  Min: library(extreme('Min', -1), 'int'),
 };
 
 export const FUNCTIONS_MODULE: NativeTable = {
   IsInjective: injective,
-  AntiFunction: library('AntiFunction', antiFunction),
+  AntiFunction: library(antiFunction),
   FoldFunction: foldFunction,
   FoldFunctionOnSet: foldFunctionOnSet,
 };
@@ -321,9 +310,8 @@ function copiesIn(heap: Heap, e: number, b: number): number {
 
 /** BagOfAll(F, b) adds up the counts of elements that F maps to the same value. */
 function bagOfAll(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const b = g.tmpJs(ctx, g.id(value(args, 1), ctx));
-  const f = passed(g, operator(args, 0), 1, ctx, loc);
-  return id(g.at(loc, `${shared(g, 'bagImage', bagImage)}(H, ${b}, ${f})`));
+  const b = g.computed(value(args, 1), ctx);
+  return id(callNative(g, loc, bagImage, [b, passed(g, args[0], ctx, loc)]));
 }
 
 function bagImage(heap: Heap, b: number, f: (e: number) => number): number {
@@ -336,62 +324,56 @@ function bagImage(heap: Heap, b: number, f: (e: number) => number): number {
 }
 
 /** FoldBag(op, base, b) visits every copy. Unlike in FoldSet, the accumulator is the left argument. */
-function foldBag(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const base = g.tmpJs(ctx, g.id(value(args, 1), ctx));
-  const b = g.tmpJs(ctx, g.id(value(args, 2), ctx));
-  const list = shared(g, 'bagList', bagList);
-  return accumulate(g, base, ctx, (scope, body) => {
-    const e = g.name('e');
-    const inner = g.loop(scope);
-    body(inner, (acc) => applyOperator(g, operator(args, 0), [acc, id(e)], inner, loc));
-    scope.block.out.enclose(`for (const ${e} of ${g.at(loc, `${list}(H, ${b})`)}) {`, inner);
-  });
-}
+const foldBag = folding('left', (g, args, ctx, loc) => {
+  const base = g.computed(value(args, 1), ctx);
+  const copies = callNative(g, loc, bagList, [g.computed(value(args, 2), ctx)]);
+  const e = g.name('e');
+  return { base, walk: (scope, round) => round(id(e), g.openLoop(scope, `for (const ${e} of ${copies}) {`)) };
+});
 
 function bagList(heap: Heap, b: number): readonly number[] {
   if (!heap.isFn(b)) wrongArgument(heap, 'third', 'FoldBag', 'bag', b);
   return elementsOf(heap, heap.domain(b)).flatMap((e, i) => {
     const n = heap.fnValue(b, i);
     if (heap.isInt(n) && heap.intVal(n) > 0) return Array.from({ length: heap.intVal(n) }, () => e);
-    throw new TlaError('evaluation', `FoldBag needs positive counts, but ${heap.toText(e)} has the count ${heap.toText(n)}`);
+    return fail(`FoldBag needs positive counts, but ${heap.toText(e)} has the count ${heap.toText(n)}`);
   });
 }
 
 export const BAGS: NativeTable = {
-  IsABag: library('IsABag', isABag, 'bool'),
-  BagIn: library('BagIn', (heap, e, b) => copiesIn(heap, e, b) > 0, 'bool'),
-  CopiesIn: library('CopiesIn', copiesIn, 'int'),
-  '(+)': library('(+)', bagCup),
-  '(-)': library('(-)', bagDiff),
-  '\\sqsubseteq': library('\\sqsubseteq', sqSubseteq, 'bool'),
-  BagUnion: library('BagUnion', bagUnion),
+  IsABag: library(isABag, 'bool'),
+  BagIn: library((heap, e, b) => copiesIn(heap, e, b) > 0, 'bool'),
+  CopiesIn: library(copiesIn, 'int'),
+  '(+)': library(bagCup),
+  '(-)': library(bagDiff),
+  '\\sqsubseteq': library(sqSubseteq, 'bool'),
+  BagUnion: library(bagUnion),
   BagOfAll: bagOfAll,
-  BagCardinality: library('BagCardinality', bagCardinality, 'int'),
+  BagCardinality: library(bagCardinality, 'int'),
 };
 
 export const BAGS_EXT: NativeTable = { FoldBag: foldBag };
 
 // SequencesExt.
 
-interface Fold {
-  readonly name: string;
-  readonly from: 'first' | 'last';
-  readonly what: 'elements' | 'indices';
-}
-
 /** FoldLeft(op, base, s), FoldRight(op, s, base) and their forms over the indices. The arguments are evaluated in their order. */
-function fold({ name, from, what }: Fold): Native {
-  return (g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code => {
-    const left = from === 'first';
-    const s = left ? '' : sequence(g, value(args, 1), 'second', name, ctx);
-    const base = g.tmpJs(ctx, g.id(value(args, left ? 1 : 2), ctx));
-    const over = left ? sequence(g, value(args, 2), 'third', name, ctx) : s;
-    return accumulate(g, base, ctx, (scope, body) => {
-      overSequence(g, over, from, what, scope, (e, inner) =>
-        body(inner, (acc) => applyOperator(g, operator(args, 0), left ? [acc, e] : [e, acc], inner, loc)),
-      );
-    });
-  };
+function foldSequence(name: string, side: 'left' | 'right', what: 'elements' | 'indices'): Native {
+  const isLeft = side === 'left';
+  const check = (heap: Heap, s: number): number =>
+    heap.isSeq(s) ? s : wrongArgument(heap, isLeft ? 'third' : 'second', name, 'sequence', s);
+  return folding(side, (g, args, ctx) => {
+    const sequence = (x: X): string => g.tmpJs(ctx, callNative(g, x.loc, check, [g.computed(x, ctx)]));
+    const before = isLeft ? undefined : sequence(value(args, 1));
+    const base = g.computed(value(args, isLeft ? 1 : 2), ctx);
+    const s = before ?? sequence(value(args, 2));
+    const walk: Walk = (scope, round) => {
+      const i = g.name('i');
+      const range = isLeft ? `${i} = 1, ${i}n = H.len(${s}); ${i} <= ${i}n; ${i}++` : `${i} = H.len(${s}); ${i} > 0; ${i}--`;
+      const inner = g.openLoop(scope, `for (let ${range}) {`);
+      round(what === 'indices' ? int(i) : g.tmp(inner, id(`H.at(${s}, ${i})`)), inner);
+    };
+    return { base, walk };
+  });
 }
 
 /** The elements of a set as a sequence, in the order in which TLC enumerates them. */
@@ -410,10 +392,10 @@ function setToSeqs(heap: Heap, set: number): number {
 }
 
 export const SEQUENCES_EXT: NativeTable = {
-  SetToSeq: library('SetToSeq', setToSeq),
-  SetToSeqs: library('SetToSeqs', setToSeqs),
-  FoldLeft: fold({ name: 'FoldLeft', from: 'first', what: 'elements' }),
-  FoldRight: fold({ name: 'FoldRight', from: 'last', what: 'elements' }),
-  FoldLeftDomain: fold({ name: 'FoldLeftDomain', from: 'first', what: 'indices' }),
-  FoldRightDomain: fold({ name: 'FoldRightDomain', from: 'last', what: 'indices' }),
+  SetToSeq: library(setToSeq),
+  SetToSeqs: library(setToSeqs),
+  FoldLeft: foldSequence('FoldLeft', 'left', 'elements'),
+  FoldRight: foldSequence('FoldRight', 'right', 'elements'),
+  FoldLeftDomain: foldSequence('FoldLeftDomain', 'left', 'indices'),
+  FoldRightDomain: foldSequence('FoldRightDomain', 'right', 'indices'),
 };

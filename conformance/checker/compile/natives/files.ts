@@ -1,19 +1,22 @@
 /** Operators for files, environment variables and external programs. JSON is converted as in TLC. */
+
+import { nth } from '../../common/cast.ts';
 import { TlaError } from '../../common/errors.ts';
 import type { Effects, OpenOption, Outside, Run } from '../../semantics/run.ts';
 import { FALSE, type Heap, K_REC, K_STR, TRUE } from '../../values/heap.ts';
+import { id } from '../generator/code.ts';
 import { fromJavaBytes, toJavaBytes } from './java-values.ts';
 import { json } from './json.ts';
 import {
+  allEvaluated,
+  callWith,
   certainText,
-  id,
+  entries,
+  items,
   type Native,
   type NativeTable,
   recordOf,
   sequenceOf,
-  shared,
-  statement,
-  value,
   wrongArgument,
 } from './support.ts';
 
@@ -22,8 +25,7 @@ export function outside(module: string, name: string, f: (outside: Outside, heap
   return (g, args, ctx, loc) => {
     const found = g.model.run.outside;
     if (found === undefined) throw g.unsupported(`Operator ${name} of module ${module}, where there are no files and no environment,`, loc);
-    const values = args.map((_, i) => g.tmpJs(ctx, g.id(value(args, i), ctx)));
-    return g.tmp(ctx, id(g.at(loc, `${shared(g, name, f)}(${[shared(g, 'outside', found), 'H', ...values].join(', ')})`)));
+    return g.tmp(ctx, id(callWith(g, loc, found, f, allEvaluated(g, args, ctx, loc))));
   };
 }
 
@@ -55,12 +57,6 @@ function parsed(heap: Heap, text: string, run: Run): number {
   }
   return fromJson(heap, node, run);
 }
-
-export const IO_ENV: NativeTable = {
-  IOEnv: outside('IOUtils', 'IOEnv', ({ environment }, heap) =>
-    recordOf(heap, Object.fromEntries(Object.entries(environment).map(([name, v]) => [name, heap.str(v)]))),
-  ),
-};
 
 function jsonReader(name: string, read: (heap: Heap, text: string, run: Run) => number): Native {
   return (g, ...call) =>
@@ -103,7 +99,7 @@ function fieldsOf(line: string, delimiter: RegExp): readonly string[] {
 /** CSVRead(columns, delimiter, file): a record of strings for each line. The delimiter is a regular expression. */
 function csvRead(from: Outside, heap: Heap, columns: number, delimiter: number, path: number): number {
   if (!heap.isSeq(columns)) return wrongArgument(heap, 'first', 'CSVRead', 'sequence', columns);
-  const names = Array.from({ length: heap.len(columns) }, (_, i) => heap.at(columns, i + 1));
+  const names = items(heap, columns);
   if (names.some((name) => heap.kind(name) !== K_STR)) return wrongArgument(heap, 'first', 'CSVRead', 'sequence of strings', columns);
   if (heap.kind(delimiter) !== K_STR) return wrongArgument(heap, 'second', 'CSVRead', 'string', delimiter);
   const between = expressionOf(heap.strVal(delimiter));
@@ -180,6 +176,9 @@ function deserialize(from: Outside, heap: Heap, path: number, options: number): 
 }
 
 export const IO_FILES: NativeTable = {
+  IOEnv: outside('IOUtils', 'IOEnv', ({ environment }, heap) =>
+    recordOf(heap, Object.fromEntries(Object.entries(environment).map(([name, v]) => [name, heap.str(v)]))),
+  ),
   IODeserialize: outside('IOUtils', 'IODeserialize', (from, heap, path, compressed) =>
     fromJavaBytes(heap, bytesOf(from, textArgument(heap, path, 'first', 'IODeserialize'), compressed === TRUE)),
   ),
@@ -191,8 +190,8 @@ export const IO_FILES: NativeTable = {
 /** The side effect of an operator, given its evaluated arguments. */
 type Act<R> = (effects: Effects, heap: Heap, ...args: number[]) => R;
 
-/** Compiles a call with a side effect. The call fails unless side effects are allowed. */
-function called(module: string, name: string, act: Act<unknown>): (...given: Parameters<Native>) => string {
+/** Defines an operator that returns the outcome of its effect. It is refused unless side effects are allowed. */
+function telling(module: string, name: string, act: Act<number>): Native {
   return (g, args, ctx, loc) => {
     const { outside } = g.model.run;
     if (outside === undefined) throw g.unsupported(`Operator ${name} of module ${module}, where there are no files and no programs,`, loc);
@@ -201,21 +200,16 @@ function called(module: string, name: string, act: Act<unknown>): (...given: Par
       const message = `Operator ${name} of module ${module} writes files or starts programs, which lockstep check does with --allow-io only`;
       throw new TlaError('unsupported', message, loc, name);
     }
-    const values = args.map((_, i) => g.tmpJs(ctx, g.id(value(args, i), ctx)));
-    return g.at(loc, `${shared(g, name, act)}(${[shared(g, 'effects', effects), 'H', ...values].join(', ')})`);
+    return g.tmp(ctx, id(callWith(g, loc, effects, act, allEvaluated(g, args, ctx, loc))));
   };
 }
 
 /** Defines an operator that performs its effect and returns TRUE. */
 function acting(module: string, name: string, act: Act<void>): Native {
-  const call = called(module, name, act);
-  return (g, args, ctx, loc) => statement(ctx, call(g, args, ctx, loc));
-}
-
-/** Defines an operator that returns the outcome of its effect. */
-function telling(module: string, name: string, act: Act<number>): Native {
-  const call = called(module, name, act);
-  return (g, args, ctx, loc) => g.tmp(ctx, id(call(g, args, ctx, loc)));
+  return telling(module, name, (...args) => {
+    act(...args);
+    return TRUE;
+  });
 }
 
 const APPEND: readonly OpenOption[] = ['CREATE', 'APPEND'];
@@ -234,9 +228,8 @@ function csvWrite(effects: Effects, heap: Heap, template: number, values: number
 function csvWriteRecord(effects: Effects, heap: Heap, record: number, delimiter: number, headers: number, path: number): void {
   if (heap.kind(record) !== K_REC) wrongArgument(heap, '', 'CSVWriteRecord', 'record', record);
   const between = textArgument(heap, delimiter, 'second', 'CSVWriteRecord');
-  const names = heap.norm(heap.domain(record));
-  const fields = Array.from({ length: heap.size(names) }, (_, i) => i);
-  const rows = [fields.map((i) => heap.strVal(heap.elem(names, i))), fields.map((i) => certainText(heap, heap.fnValue(record, i)))];
+  const fields = entries(heap, record);
+  const rows = [fields.map(([name]) => heap.strVal(name)), fields.map(([, v]) => certainText(heap, v))];
   const text = rows.slice(headers === TRUE ? 0 : 1).map((row) => `${row.join(between)}\n`);
   effects.write(textArgument(heap, path, 'fourth', 'CSVWriteRecord'), text.join(''), { open: APPEND });
 }
@@ -266,19 +259,10 @@ export const JSON_EFFECTS: NativeTable = {
 
 // IOUtils.
 
-const OPEN_OPTIONS: readonly string[] = [
-  'WRITE',
-  'APPEND',
-  'CREATE',
-  'CREATE_NEW',
-  'TRUNCATE_EXISTING',
-  'SPARSE',
-  'SYNC',
-  'DSYNC',
-] satisfies readonly OpenOption[];
+const OPEN_OPTIONS: readonly OpenOption[] = ['WRITE', 'APPEND', 'CREATE', 'CREATE_NEW', 'TRUNCATE_EXISTING', 'SPARSE', 'SYNC', 'DSYNC'];
 
 function isOpenOption(text: string): text is OpenOption {
-  return OPEN_OPTIONS.includes(text);
+  return OPEN_OPTIONS.some((option) => option === text);
 }
 
 /** Serialize(value, dest, options) writes a string to a file, and reports a failure in its result record. */
@@ -313,21 +297,20 @@ function wordsOf(heap: Heap, words: number, name: string): readonly string[] {
 /** Converts a record to environment variables. Strings lose their quotes. */
 function environmentOf(heap: Heap, record: number, name: string): Readonly<Record<string, string>> {
   if (heap.kind(record) !== K_REC && !(heap.isSeq(record) && heap.len(record) === 0)) wrongArgument(heap, '', name, 'record', record);
-  const names = heap.norm(heap.domain(record));
   const text = (v: number): string => (heap.kind(v) === K_STR ? heap.strVal(v) : certainText(heap, v));
-  return Object.fromEntries(
-    Array.from({ length: heap.size(names) }, (_, i) => [heap.strVal(heap.elem(names, i)), text(heap.fnValue(record, i))]),
-  );
+  return Object.fromEntries(entries(heap, record).map(([key, v]) => [heap.strVal(key), text(v)]));
 }
 
-function execute(effects: Effects, heap: Heap, environment: Readonly<Record<string, string>>, command: readonly string[]): number {
-  const { exitValue, stdout, stderr } = effects.execute(command, environment);
-  return outcome(heap, exitValue, stdout, stderr);
-}
-
-function fromTemplate(heap: Heap, template: number, parameters: number, name: string): readonly string[] {
-  const values = wordsOf(heap, parameters, name);
-  return wordsOf(heap, template, name).map((word) => javaFormat(word, values));
+/** Defines an operator that starts a program. Its arguments are the environment, if any, the command, and any parameters for a template. */
+function executing(name: string, hasEnvironment: boolean): Native {
+  return telling('IOUtils', name, (effects, heap, ...args) => {
+    const environment = hasEnvironment ? environmentOf(heap, nth(args, 0), name) : {};
+    const [words = heap.emptySeq, parameters] = args.slice(hasEnvironment ? 1 : 0);
+    const values = parameters === undefined ? undefined : wordsOf(heap, parameters, name);
+    const command = wordsOf(heap, words, name).map((word) => (values === undefined ? word : javaFormat(word, values)));
+    const { exitValue, stdout, stderr } = effects.execute(command, environment);
+    return outcome(heap, exitValue, stdout, stderr);
+  });
 }
 
 export const IO_EFFECTS: NativeTable = {
@@ -335,21 +318,10 @@ export const IO_EFFECTS: NativeTable = {
     effects.write(textArgument(heap, path, 'second', 'IOSerialize'), toJavaBytes(heap, v), { open: ANEW, compressed: compress === TRUE }),
   ),
   Serialize: telling('IOUtils', 'Serialize', serialize),
-  IOExec: telling('IOUtils', 'IOExec', (effects, heap, command) => execute(effects, heap, {}, wordsOf(heap, command, 'IOExec'))),
-  IOEnvExec: telling('IOUtils', 'IOEnvExec', (effects, heap, environment, command) =>
-    execute(effects, heap, environmentOf(heap, environment, 'IOEnvExec'), wordsOf(heap, command, 'IOEnvExec')),
-  ),
-  IOExecTemplate: telling('IOUtils', 'IOExecTemplate', (effects, heap, template, parameters) =>
-    execute(effects, heap, {}, fromTemplate(heap, template, parameters, 'IOExecTemplate')),
-  ),
-  IOEnvExecTemplate: telling('IOUtils', 'IOEnvExecTemplate', (effects, heap, environment, template, parameters) =>
-    execute(
-      effects,
-      heap,
-      environmentOf(heap, environment, 'IOEnvExecTemplate'),
-      fromTemplate(heap, template, parameters, 'IOEnvExecTemplate'),
-    ),
-  ),
+  IOExec: executing('IOExec', false),
+  IOEnvExec: executing('IOEnvExec', true),
+  IOExecTemplate: executing('IOExecTemplate', false),
+  IOEnvExecTemplate: executing('IOEnvExecTemplate', true),
 };
 
 const SPECIFIER = /%(?:(\d+)\$|(<))?([-#+ 0,(]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])/g;

@@ -3,6 +3,7 @@
  * write it in full.
  */
 import { TlaError } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import { FALSE, type Heap, K_FN, K_MODEL, K_REC, K_SET, K_STR, TRUE } from '../../values/heap.ts';
 import { functionOf, sequenceOf, setOf } from './support.ts';
 
@@ -198,9 +199,6 @@ const POLYNOMIALS: readonly string[] = `
   .trim()
   .split(/\s+/);
 
-/** How TLC marks the kinds of values. */
-const MARK = { bool: 0, int: 1, string: 3, set: 5, function: 9, model: 21 } as const;
-
 /** The initial fingerprint and the remainder for each byte, as signed 32-bit halves. */
 interface Rests {
   readonly start: readonly [high: number, low: number];
@@ -212,25 +210,15 @@ interface Rests {
 const tables = new Map<number, Rests>();
 
 function restsOf(which: number): Rests {
-  const known = tables.get(which);
-  if (known !== undefined) return known;
   const polynomial = polynomialOf(which);
-  const [p, q] = [Number(BigInt.asIntN(32, polynomial >> 32n)), Number(BigInt.asIntN(32, polynomial))];
-  const [high, low] = [new Int32Array(256), new Int32Array(256)];
-  for (let byte = 0; byte < 256; byte++) {
-    let [a, b] = [0, byte];
-    for (let bit = 0; bit < 8; bit++) {
-      const isOdd = (b & 1) === 1;
-      b = (b >>> 1) | (a << 31);
-      a >>>= 1;
-      if (isOdd) [a, b] = [a ^ p, b ^ q];
-    }
-    high[byte] = a;
-    low[byte] = b;
-  }
-  const rests: Rests = { start: [p, q], high, low };
-  tables.set(which, rests);
-  return rests;
+  const rests = Array.from({ length: 256 }, (_, byte) => {
+    let rest = BigInt(byte);
+    for (let bit = 0; bit < 8; bit++) rest = (rest >> 1n) ^ ((rest & 1n) * polynomial);
+    return rest;
+  });
+  const low = (n: bigint): number => Number(BigInt.asIntN(32, n));
+  const high = (n: bigint): number => low(n >> 32n);
+  return { start: [high(polynomial), low(polynomial)], high: Int32Array.from(rests, high), low: Int32Array.from(rests, low) };
 }
 
 /** The fingerprint polynomial that TLC's option `-fp` selects with this number. */
@@ -249,7 +237,7 @@ class Fingerprint {
 
   constructor(heap: Heap, which: number) {
     this.heap = heap;
-    this.rests = restsOf(which);
+    this.rests = getOrCompute(tables, which, () => restsOf(which));
     [this.high, this.low] = this.rests.start;
   }
 
@@ -261,19 +249,19 @@ class Fingerprint {
   add(v: number): this {
     const { heap } = this;
     const kind = heap.kind(v);
-    if (heap.isInt(v)) this.marked(MARK.int, heap.intVal(v));
+    if (heap.isInt(v)) this.marked(KIND.int, heap.intVal(v));
     else if (heap.isBool(v)) {
-      this.byte(MARK.bool);
+      this.byte(KIND.bool);
       this.byte(heap.boolVal(v) ? 0x74 : 0x66);
-    } else if (kind === K_STR) this.text(MARK.string, heap.strVal(v));
+    } else if (kind === K_STR) this.text(KIND.string, heap.strVal(v));
     // TLC hashes the number of a model value's name, and interns those names first.
-    else if (kind === K_MODEL) this.marked(MARK.model, heap.name(heap.modelName(v)) + 1);
+    else if (kind === K_MODEL) this.marked(KIND.model, heap.name(heap.modelName(v)) + 1);
     else if (kind === K_SET) {
-      this.marked(MARK.set, heap.size(v));
+      this.marked(KIND.set, heap.size(v));
       for (let i = 0; i < heap.size(v); i++) this.add(heap.elem(v, i));
     } else if (heap.isFn(v)) {
       const keys = heap.norm(heap.domain(v));
-      this.marked(MARK.function, heap.fnSize(v));
+      this.marked(KIND.function, heap.fnSize(v));
       for (let i = 0; i < heap.fnSize(v); i++) {
         this.add(heap.elem(keys, i));
         this.add(heap.fnValue(v, i));

@@ -1,11 +1,11 @@
 /** Values as JSON. */
 import { TlaError } from '../../common/errors.ts';
-import type { X } from '../../semantics/ir.ts';
+import type { X, XOf } from '../../semantics/ir.ts';
 import { type Heap, K_FN, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../values/heap.ts';
-import type { Ctx } from '../generator/code.ts';
+import { type Ctx, id } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
-import { entries, id, items, type Native, type NativeTable, shared, value } from './support.ts';
+import { callNative, entries, items, type Native, type NativeTable, value } from './support.ts';
 
 /**
  * The syntactic form of a value, which affects TLC's JSON. A record literal keeps its field order, and `ToJsonObject` prints a function on 1..n differently
@@ -105,7 +105,7 @@ function formOf(g: Gen, x: X, ctx: Ctx): Written {
   }
 }
 
-function formOfCall(g: Gen, x: X & { readonly k: 'call' }, ctx: Ctx): Written {
+function formOfCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Written {
   const { op } = x;
   if (op.k !== 'op') return PLAIN;
   const argument = (i: number): Written => writtenAs(g, value(x.args, i), ctx);
@@ -132,17 +132,17 @@ function formOfCall(g: Gen, x: X & { readonly k: 'call' }, ctx: Ctx): Written {
   }
 }
 
-function converting(name: string, convert: (heap: Heap, v: number, written: Written) => string): Native {
-  const toText = (heap: Heap, v: number, written: Written = PLAIN): number => heap.str(convert(heap, v, written));
+function converting(convert: (heap: Heap, v: number, written: Written) => string): Native {
+  const toText = (heap: Heap, v: number, written: Written): number => heap.str(convert(heap, v, written));
   return (g, args, ctx, loc) => {
-    const v = g.tmpJs(ctx, g.id(value(args, 0), ctx));
+    const v = g.computed(value(args, 0), ctx);
     const written = writtenAs(g, value(args, 0), ctx);
-    return id(g.at(loc, `${shared(g, name, toText)}(${['H', v, ...(written === PLAIN ? [] : [g.ref('W', written)])].join(', ')})`));
+    return id(callNative(g, loc, toText, [v, g.shared(written)]));
   };
 }
 
 export const JSON_MODULE: NativeTable = {
-  ToJson: converting('ToJson', json),
-  ToJsonArray: converting('ToJsonArray', jsonArray),
-  ToJsonObject: converting('ToJsonObject', jsonObject),
+  ToJson: converting(json),
+  ToJsonArray: converting(jsonArray),
+  ToJsonObject: converting(jsonObject),
 };

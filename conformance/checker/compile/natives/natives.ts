@@ -6,17 +6,18 @@ import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import type { Arg, X } from '../../semantics/ir.ts';
 import { L_INTERVAL } from '../../values/kinds.ts';
+import { boundsOfInterval } from '../analysis/forms.ts';
 import { forEach } from '../collections/sets.ts';
-import { bool, type Code, type Ctx, isSimple, konst } from '../generator/code.ts';
+import { bool, type Code, type Ctx, id, int, konst } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 import { keysOf, segmentMethod } from '../generator/state.ts';
 import { BAGS, BAGS_EXT, FINITE_SETS_EXT, FOLDS, FUNCTIONS_MODULE, permutations, SEQUENCES_EXT, Selection } from './collections.ts';
-import { CSV_EFFECTS, CSV_FILES, IO_EFFECTS, IO_ENV, IO_FILES, JSON_EFFECTS, JSON_FILES } from './files.ts';
+import { CSV_EFFECTS, CSV_FILES, IO_EFFECTS, IO_FILES, JSON_EFFECTS, JSON_FILES } from './files.ts';
 import { shortText, textWriter } from './intervals.ts';
 import { JSON_MODULE } from './json.ts';
 import { POSSIBLE, RANDOMIZATION, TLC_EXT_RUN, TLC_RUN } from './run.ts';
-import { applyOperator, certainText, id, int, library, method, type Native, statement, table, value } from './support.ts';
+import { applyOperator, certainText, library, method, type Native, statement, table, value } from './support.ts';
 import { GRAPH_VIZ, STATISTICS, TLC_EXT_TOOLS, TLC_EXT_TRACE, VECTOR_CLOCKS } from './tools.ts';
 import { BITWISE, COMBINATORICS, IO_UTILS, SVG, TLC_EXT } from './values.ts';
 
@@ -27,7 +28,7 @@ function printed(g: Gen, x: X, ctx: Ctx): string {
 }
 
 /** JavaScript for the text of `js`, a value of `x`. */
-function textOf(g: Gen, x: X, js: string, ctx: Ctx, fallback: typeof shortText = shortText): string {
+function textCode(g: Gen, x: X, js: string, ctx: Ctx, fallback: typeof shortText = shortText): string {
   return `${g.ref('J', textWriter(g, x, ctx.env, fallback))}(${js})`;
 }
 
@@ -52,20 +53,16 @@ function comparison(op: string): Native {
 }
 
 function selectSeq(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const s = g.tmpJs(ctx, g.id(value(args, 0), ctx));
+  const s = g.computed(value(args, 0), ctx);
   const kept = keptSelection(g, s, nth(args, 1), ctx, loc);
   if (kept !== undefined) return kept;
-  const z = g.name('z');
+  const base = g.tmpJs(ctx, 'H.begin()');
   const i = g.name('i');
-  const t = g.name('s');
-  const inner = g.loop(ctx);
+  const inner = g.openLoop(ctx, `for (let ${i} = 1, ${i}n = ${g.at(loc, `H.len(${s})`)}; ${i} <= ${i}n; ${i}++) {`);
   const e = g.tmp(inner, id(`H.at(${s}, ${i})`));
-  const test = g.toBool(applyOperator(g, nth(args, 1), [e], inner, loc), loc);
-  const { out } = ctx.block;
-  out.line(`const ${z} = H.begin();\nfor (let ${i} = 1, ${i}n = ${g.at(loc, `H.len(${s})`)}; ${i} <= ${i}n; ${i}++) {`);
-  out.parts.push(inner.block.out);
-  out.line(`if (${test}) H.push(${e.js});\n}\nconst ${t} = H.seqFrom(${z});`);
-  return id(t);
+  const test = g.toBool(applyOperator(g, args[1], [e], inner, loc), loc);
+  inner.block.out.line(`if (${test}) H.push(${e.js});`);
+  return g.tmp(ctx, id(`H.seqFrom(${base})`));
 }
 
 /** Caches SelectSeq on the prefixes of long sequences, so that a log with one more entry costs one more test. The test must depend only on the element. */
@@ -73,20 +70,15 @@ function keptSelection(g: Gen, s: string, test: Arg, ctx: Ctx, loc: Loc): Code |
   if (!g.heap.lists || test.k !== 'opArg' || test.op.k !== 'op' || test.op.body === undefined) return undefined;
   const { body, params } = test.op;
   if (!g.analysis.isStable(body) || g.analysis.free(body).some((f) => f.k === 'op' || !params.includes(f))) return undefined;
-  const inner = g.loop(ctx);
-  const js = g.toBool(applyOperator(g, test, [id('e')], inner, loc), loc);
-  const f = g.name('f');
-  ctx.block.out.enclose(`const ${f} = (e) => {`, inner, `return ${js};\n};`);
+  const f = g.lambda(ctx, ['e'], (inner) => g.toBool(applyOperator(g, test, [id('e')], inner, loc), loc));
   return id(g.tmpJs(ctx, g.at(loc, `${g.ref('kept', new Selection())}.of(H, ${s}, ${f})`)));
 }
 
 /** SortSeq(s, Op): stable, by `Op(a, b)` meaning "a before b". */
 function sortSeq(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const s = g.tmpJs(ctx, g.id(value(args, 0), ctx));
-  const inner = g.loop(ctx);
-  const before = g.toBool(applyOperator(g, nth(args, 1), [id('a'), id('b')], inner, loc), loc);
-  const f = g.name('f');
-  ctx.block.out.enclose(`const ${f} = (a, b) => {`, inner, `return ${before};\n};`);
+  const s = g.computed(value(args, 0), ctx);
+  const pair = [g.name('v'), g.name('v')];
+  const f = g.lambda(ctx, pair, (inner) => g.toBool(applyOperator(g, args[1], pair.map(id), inner, loc), loc));
   return id(g.at(loc, `SORT(${s}, ${f})`));
 }
 
@@ -98,20 +90,13 @@ function cardinality(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   if (set.k !== 'setFilter') return int(g.at(loc, `H.cardinality(${g.any(x, ctx)})`));
   // A filtered set is counted without being built.
   const n = g.name('n');
-  const scope = g.branch(ctx);
-  forEach(g, x, scope, (_, inner) => inner.block.out.line(`${n}++;`));
-  ctx.block.out.line(`let ${n} = 0;`);
-  ctx.block.out.parts.push(scope.block.out);
+  forEach(g, x, g.openBranch(ctx, `let ${n} = 0;`, ''), (_, inner) => inner.block.out.line(`${n}++;`));
   return int(n);
 }
 
-function len(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  return int(g.at(loc, `H.len(${g.id(value(args, 0), ctx)})`));
-}
-
 /** Formats a..b as TLC does. */
-function intervalText(g: Gen, low: X, high: X, ctx: Ctx): Code {
-  const [a, b] = [low, high].map((x) => g.tmpJs(ctx, g.int(x, ctx)));
+function intervalText(g: Gen, ends: readonly X[], ctx: Ctx): Code {
+  const [a, b] = ends.map((x) => g.tmpJs(ctx, g.int(x, ctx)));
   return id(`H.str(${a} <= ${b} ? ${a} + '..' + ${b} : '{}')`);
 }
 
@@ -141,7 +126,7 @@ export const NATIVES: Readonly<Record<string, Native>> = Object.fromEntries([
   }),
   ...table('Sequences', {
     Seq: (g, args, ctx) => ({ js: `H.seqSet(${g.any(value(args, 0), ctx)})`, rep: 'id', lazy: true }),
-    Len: len,
+    Len: (g, args, ctx, loc) => int(g.at(loc, `H.len(${g.id(value(args, 0), ctx)})`)),
     Head: method('head'),
     Tail: method('tail'),
     '\\o': (g, args, ctx, loc) => id(g.at(loc, `CAT(${g.id(value(args, 0), ctx)}, ${g.id(value(args, 1), ctx)})`)),
@@ -158,34 +143,30 @@ export const NATIVES: Readonly<Record<string, Native>> = Object.fromEntries([
     Print: (g, args, ctx) => {
       const a = printed(g, value(args, 0), ctx);
       const b = g.tmp(ctx, g.gen(value(args, 1), ctx));
-      ctx.block.out.line(`print(${textOf(g, value(args, 0), a, ctx)} + '  ' + ${textOf(g, value(args, 1), g.toPart(b), ctx)});`);
+      ctx.block.out.line(`print(${textCode(g, value(args, 0), a, ctx)} + '  ' + ${textCode(g, value(args, 1), g.toPart(b), ctx)});`);
       return b;
     },
-    PrintT: (g, args, ctx) => statement(ctx, `print(${textOf(g, value(args, 0), printed(g, value(args, 0), ctx), ctx)})`),
+    PrintT: (g, args, ctx) => statement(ctx, `print(${textCode(g, value(args, 0), printed(g, value(args, 0), ctx), ctx)})`),
     Assert: (g, args, ctx, loc) => {
-      const test = g.bool(value(args, 0), ctx);
-      const sub = g.branch(ctx);
-      const message = g.id(value(args, 1), sub);
-      ctx.block.out.line(`if (!${isSimple(test) ? test : `(${test})`}) {`);
-      ctx.block.out.parts.push(sub.block.out);
-      return statement(ctx, `assertFailed(${message}, ${g.loc(loc)});\n}`);
+      const sub = g.openBranch(ctx, `if (!(${g.bool(value(args, 0), ctx)})) {`);
+      return statement(sub, `assertFailed(${g.id(value(args, 1), sub)}, ${g.loc(loc)})`);
     },
     ':>': method('single'),
     '@@': method('fnMerge'),
     TLCEval: (g, args, ctx) => {
       const x = value(args, 0);
       const once = ctx.env === undefined && g.analysis.isChance(x) ? g.drawn(x, x) : undefined;
-      return once === undefined ? id(g.tmpJs(ctx, g.id(x, ctx))) : konst(once);
+      return once === undefined ? id(g.computed(x, ctx)) : konst(once);
     },
     ToString: (g, args, ctx, loc) => {
       const { x, ctx: at } = unfold(g, value(args, 0), ctx);
-      const [low, high] = x.k === 'call' && x.op.k === 'op' && x.op.native === 'Naturals!..' ? x.args : [];
-      if (low !== undefined && high !== undefined) return intervalText(g, value([low], 0), value([high], 0), { ...at, block: ctx.block });
+      const ends = boundsOfInterval(x);
+      if (ends !== undefined) return intervalText(g, ends, at);
       const whole = value(args, 0);
       const fallback: typeof shortText = g.analysis.hasInterval(whole) ? certainText : (heap, set) => heap.toText(set);
-      return id(g.at(loc, `H.str(${textOf(g, whole, g.id(whole, ctx), ctx, fallback)})`));
+      return id(g.at(loc, `H.str(${textCode(g, whole, g.id(whole, ctx), ctx, fallback)})`));
     },
-    Permutations: library('Permutations', permutations),
+    Permutations: library(permutations),
     Any: (g) => konst(g.heap.anySet),
     SortSeq: sortSeq,
     ...TLC_RUN,
@@ -197,7 +178,7 @@ export const NATIVES: Readonly<Record<string, Native>> = Object.fromEntries([
   ...table('Functions', FUNCTIONS_MODULE),
   ...table('SequencesExt', SEQUENCES_EXT),
   ...table('Bitwise', BITWISE),
-  ...table('IOUtils', { ...IO_UTILS, ...IO_ENV, ...IO_FILES, ...IO_EFFECTS }),
+  ...table('IOUtils', { ...IO_UTILS, ...IO_FILES, ...IO_EFFECTS }),
   ...table('CSV', { ...CSV_FILES, ...CSV_EFFECTS }),
   ...table('Json', { ...JSON_MODULE, ...JSON_FILES, ...JSON_EFFECTS }),
   ...table('SVG', SVG),

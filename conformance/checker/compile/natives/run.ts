@@ -1,48 +1,47 @@
 /** Operators that access the checker's own state, such as TLCGet and TLCSet. They behave as in TLC with one worker. */
 import { type Loc, TlaError, withTabs } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import type { Named, X } from '../../semantics/ir.ts';
 import { levelOf } from '../../semantics/levels.ts';
 import type { Model } from '../../semantics/model.ts';
 import { FIELDS } from '../../semantics/names.ts';
 import type { Run, StepTaken } from '../../semantics/run.ts';
 import { FALSE, type Heap, type Id, K_STR, TRUE } from '../../values/heap.ts';
-import type { Code, Ctx } from '../generator/code.ts';
+import { type Code, type Ctx, id, int } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { polynomialOf } from './java-values.ts';
 import { randomElement, randomSetOfSubsets, randomSubset } from './random.ts';
 import {
+  allEvaluated,
   applyOperator,
+  callWith,
   functionOf,
-  id,
-  int,
   type Native,
   type NativeTable,
-  operator,
   recordOf,
   sequenceOf,
   setOf,
-  shared,
   statement,
   value,
   wrongArgument,
 } from './support.ts';
 
-/** The name by which generated code refers to the current run. */
-export function runOf(g: Gen): string {
-  return shared(g, 'run', g.model.run);
+/** JavaScript that calls `f` with the current run, the heap and these arguments. */
+export function callOnRun(g: Gen, loc: Loc, f: (run: Run, heap: Heap, ...args: never[]) => unknown, args: readonly string[] = []): string {
+  return callWith(g, loc, g.model.run, f, args);
 }
 
 /** Defines an operator that reads the current run. Its result is never cached, because the run changes. With `any`, it also accepts lazy sets. */
-export function onRun(name: string, f: (run: Run, heap: Heap, ...args: number[]) => number, form: 'id' | 'any' = 'id'): Native {
+export function onRun(f: (run: Run, heap: Heap, ...args: number[]) => number, form: 'id' | 'any' = 'id'): Native {
   return (g, args, ctx, loc) => {
     const values = args.map((_, i) => g.tmpJs(ctx, g[form](value(args, i), ctx)));
-    return g.tmp(ctx, id(g.at(loc, `${shared(g, name, f)}(${[runOf(g), 'H', ...values].join(', ')})`)));
+    return g.tmp(ctx, id(callOnRun(g, loc, f, values)));
   };
 }
 
 /** TLCGet("level"): the depth of the state in which the expression is evaluated. */
 function level(g: Gen, ctx: Ctx): Code {
-  const run = runOf(g);
+  const run = g.shared(g.model.run);
   if (ctx.mode === 'S') return int(`${run}.level`);
   // An initial state that is still being built has level 0.
   return int(ctx.frozen ? `(${run}.level + 1)` : `(${run}.level && ${run}.level + 1)`);
@@ -137,13 +136,12 @@ function statistics(run: Run, heap: Heap): number {
   if (traces === undefined) return recordOf(heap, record({ ...common, initial, queue, diameter }));
   const { steps = new Map<string, number>(), mean = 0, variance = 0 } = simulated ?? {};
   const lengths = { levelmean: Math.floor(mean), levelvariance: Math.round(variance) };
-  const none = sequenceOf(heap, []);
-  const actions = steps.size === 0 ? none : recordOf(heap, record(Object.fromEntries(steps)));
+  const actions = recordOf(heap, record(Object.fromEntries(steps)));
   return recordOf(heap, {
     // -1: TLC counts these only if it is told to.
     ...record({ ...common, traces, retries: -1, distinctvalues: -1, ...lengths }),
     behavior: recordOf(heap, { id: heap.int(traces), actions }),
-    actions: none,
+    actions: heap.emptySeq,
   });
 }
 
@@ -257,7 +255,6 @@ const COUNTS = 's:_possible';
 
 /** How often each predicate of `_POSSIBLE` was true. */
 export function countsOf({ possible }: Run, heap: Heap): number {
-  if (possible.size === 0) return sequenceOf(heap, []);
   return recordOf(heap, Object.fromEntries([...possible].map(([name, n]) => [name, heap.int(n)])));
 }
 
@@ -265,11 +262,10 @@ export function countsOf({ possible }: Run, heap: Heap): number {
 function allNamed(run: Run, heap: Heap): number {
   const named = [...run.registers].filter(([key]) => typeof key === 'string' && key.startsWith('s:'));
   const all = run.possible.size === 0 ? named : [...named, [COUNTS, countsOf(run, heap)] as const];
-  if (all.length === 0) return sequenceOf(heap, []);
   return recordOf(heap, Object.fromEntries(all.map(([key, v]) => [key, sequenceOf(heap, [v])])));
 }
 
-const reading = onRun('TLCGet', get);
+const reading = onRun(get);
 
 const tlcGet: Native = (g, args, ctx, loc) => {
   const key = g.constantOf(value(args, 0));
@@ -277,15 +273,11 @@ const tlcGet: Native = (g, args, ctx, loc) => {
   return name === 'level' ? level(g, ctx) : reading(g, args, ctx, loc);
 };
 
-function tlcSet(g: Gen, key: string, v: string, ctx: Ctx, loc: Parameters<Native>[3]): Code {
-  return statement(ctx, g.at(loc, `${shared(g, 'TLCSet', set)}(${runOf(g)}, H, ${key}, ${v})`));
-}
-
 export const TLC_RUN: NativeTable = {
   TLCGet: tlcGet,
-  TLCSet: (g, args, ctx, loc) => tlcSet(g, g.tmpJs(ctx, g.id(value(args, 0), ctx)), g.tmpJs(ctx, g.id(value(args, 1), ctx)), ctx, loc),
-  JavaTime: onRun('JavaTime', (_run, heap) => heap.int(Math.floor(Date.now() / 1000) % 2 ** 31)),
-  RandomElement: onRun('RandomElement', (run, heap, s) => randomElement(heap, run.chance, s), 'any'),
+  TLCSet: (g, args, ctx, loc) => statement(ctx, callOnRun(g, loc, set, allEvaluated(g, args, ctx, loc))),
+  JavaTime: onRun((_run, heap) => heap.int(Math.floor(Date.now() / 1000) % 2 ** 31)),
+  RandomElement: onRun((run, heap, s) => randomElement(heap, run.chance, s), 'any'),
 };
 
 /** The values of TLCCache, by its expression and then by its closure. */
@@ -295,38 +287,33 @@ const CACHED: WeakMap<Run, Map<X, Map<Id, Id>>> = new WeakMap();
 const tlcCache: Native = (g, args, ctx) => {
   const x = value(args, 0);
   if (levelOf(x) > 0 || !g.analysis.dependsOnRun(x)) return g.gen(x, ctx);
-  const { run } = g.model;
-  const cached = CACHED.get(run) ?? new Map<X, Map<Id, Id>>();
-  CACHED.set(run, cached);
-  const values = cached.get(x) ?? new Map<Id, Id>();
-  cached.set(x, values);
-  const [kept, t] = [g.ref('kept', values), g.name('t')];
-  const key = g.tmpJs(ctx, g.id(value(args, 1), ctx));
-  const inner = g.branch(ctx);
-  const js = g.id(x, inner);
-  const { out } = ctx.block;
-  out.enclose(`let ${t} = ${kept}.get(${key});\nif (${t} === undefined) {`, inner, `${t} = ${js};\n${kept}.set(${key}, ${t});\n}`);
+  const cached = getOrCompute(CACHED, g.model.run, () => new Map());
+  const kept = g.shared(getOrCompute(cached, x, () => new Map()));
+  const t = g.name('t');
+  const key = g.computed(value(args, 1), ctx);
+  const miss = g.openBranch(ctx, `let ${t} = ${kept}.get(${key});\nif (${t} === undefined) {`);
+  miss.block.out.line(`${t} = ${g.id(x, miss)};\n${kept}.set(${key}, ${t});`);
   return id(t);
 };
 
 export const TLC_EXT_RUN: NativeTable = {
   TLCCache: tlcCache,
-  TLCGetOrDefault: onRun('TLCGetOrDefault', getOrDefault),
+  TLCGetOrDefault: onRun(getOrDefault),
   // Returns the previous value.
   TLCGetAndSet: (g, args, ctx, loc) => {
-    const key = g.tmpJs(ctx, g.id(value(args, 0), ctx));
-    const v = g.tmpJs(ctx, g.id(value(args, 2), ctx));
-    const otherwise = g.tmpJs(ctx, g.id(value(args, 3), ctx));
-    const before = g.tmp(ctx, id(g.at(loc, `${shared(g, 'TLCGetOrDefault', getOrDefault)}(${runOf(g)}, H, ${key}, ${otherwise})`)));
-    const after = g.tmpJs(ctx, g.toId(applyOperator(g, operator(args, 1), [before, id(v)], ctx, loc)));
-    tlcSet(g, key, after, ctx, loc);
+    const key = g.computed(value(args, 0), ctx);
+    const v = g.computed(value(args, 2), ctx);
+    const otherwise = g.computed(value(args, 3), ctx);
+    const before = g.tmp(ctx, id(callOnRun(g, loc, getOrDefault, [key, otherwise])));
+    const after = g.tmpJs(ctx, g.toId(applyOperator(g, args[1], [before, id(v)], ctx, loc)));
+    statement(ctx, callOnRun(g, loc, set, [key, after]));
     return before;
   },
 };
 
 export const RANDOMIZATION: NativeTable = {
-  RandomSubset: onRun('RandomSubset', (run, heap, k, s) => randomSubset(heap, run.chance, k, s), 'any'),
-  RandomSetOfSubsets: onRun('RandomSetOfSubsets', (run, heap, k, n, s) => randomSetOfSubsets(heap, run.chance, k, n, s), 'any'),
+  RandomSubset: onRun((run, heap, k, s) => randomSubset(heap, run.chance, k, s), 'any'),
+  RandomSetOfSubsets: onRun((run, heap, k, n, s) => randomSetOfSubsets(heap, run.chance, k, n, s), 'any'),
 };
 
 /** Module _Possible: counts how often predicates are true. */
@@ -342,16 +329,16 @@ function wasTrue({ possible }: Run, heap: Heap, name: number): number {
 }
 
 export const POSSIBLE: NativeTable = {
-  _Counts: onRun('_Counts', countsOf),
+  _Counts: onRun(countsOf),
   _Track: (g, args, ctx, loc) => {
     const holds = g.tmpJs(ctx, g.toId({ js: g.bool(value(args, 0), ctx), rep: 'bool' }));
     const name = g.id(value(args, 1), ctx);
-    return g.tmp(ctx, id(g.at(loc, `${shared(g, '_Track', track)}(${runOf(g)}, H, ${holds}, ${name})`)));
+    return g.tmp(ctx, id(callOnRun(g, loc, track, [holds, name])));
   },
   // As in TLC, all counts are printed if a predicate was never true.
-  _CheckName: (g, args, ctx) => {
-    const was = g.tmpJs(ctx, `${shared(g, '_CheckName', wasTrue)}(${runOf(g)}, H, ${g.id(value(args, 0), ctx)})`);
-    ctx.block.out.line(`if (${was} === ${FALSE}) print(H.toText(${shared(g, '_Counts', countsOf)}(${runOf(g)}, H)));`);
+  _CheckName: (g, args, ctx, loc) => {
+    const was = g.tmpJs(ctx, callOnRun(g, loc, wasTrue, allEvaluated(g, args, ctx, loc)));
+    ctx.block.out.line(`if (${was} === ${FALSE}) print(H.toText(${callOnRun(g, loc, countsOf)}));`);
     return id(was);
   },
 };

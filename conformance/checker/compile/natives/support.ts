@@ -1,18 +1,20 @@
 /** Helpers for the native operators in this folder. */
+
 import { nth } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
-import type { Arg, ParamSym, X } from '../../semantics/ir.ts';
+import type { Arg, X } from '../../semantics/ir.ts';
 import { tooMany } from '../../values/enumerate.ts';
 import { Heap, K_SET } from '../../values/heap.ts';
-import type { Code, Ctx } from '../generator/code.ts';
+import { elementsOf } from '../../values/sets.ts';
+import { parameterAt } from '../analysis/forms.ts';
+import { type Code, type Ctx, id } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
+
+export { elementsOf };
 
 /** Compiles one application of an operator. */
 export type Native = (g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc) => Code;
 export type NativeTable = Readonly<Record<string, Native>>;
-
-export const int = (js: string): Code => ({ js, rep: 'int' });
-export const id = (js: string): Code => ({ js, rep: 'id' });
 
 /** Prefixes the name of each operator in a table with its module. */
 export function table(module: string, natives: NativeTable): readonly (readonly [string, Native])[] {
@@ -26,56 +28,52 @@ export function value(args: readonly Arg[], i: number): X {
   return a;
 }
 
-/** Argument `i`, an operator. */
-export function operator(args: readonly Arg[], i: number): Arg {
-  const a = args[i];
-  if (a?.k !== 'opArg') throw new Error('internal: an operator argument is missing');
-  return a;
+/** Evaluates all arguments in order. An operator of one parameter becomes a function. */
+export function allEvaluated(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): readonly string[] {
+  return args.map((arg) => (arg.k === 'opArg' ? passed(g, arg, ctx, loc) : g.computed(arg, ctx)));
 }
 
+/** JavaScript that calls `f` with the heap and these arguments. */
+export function callNative(g: Gen, loc: Loc, f: (heap: Heap, ...args: never[]) => unknown, args: readonly string[]): string {
+  return g.at(loc, `${g.shared(f)}(${['H', ...args].join(', ')})`);
+}
+
+/** Like `callNative`, for a function that first takes a context, such as the run. */
+export function callWith<C extends object>(g: Gen, loc: Loc, context: C, f: InContext<C>, args: readonly string[]): string {
+  return g.at(loc, `${g.shared(f)}(${[g.shared(context), 'H', ...args].join(', ')})`);
+}
+
+type InContext<C> = (context: C, heap: Heap, ...args: never[]) => unknown;
+
 /** Applies an operator argument to values that have been computed. */
-export function applyOperator(g: Gen, op: Arg, codes: readonly Code[], ctx: Ctx, loc: Loc): Code {
-  if (op.k !== 'opArg') throw new Error('internal: an operator argument is missing');
-  const params = codes.map((_, i): ParamSym => ({ k: 'param', name: `v${i}`, arity: 0, loc }));
+export function applyOperator(g: Gen, op: Arg | undefined, codes: readonly Code[], ctx: Ctx, loc: Loc): Code {
+  if (op?.k !== 'opArg') throw new Error('internal: an operator argument is missing');
+  const params = codes.map(() => parameterAt(loc));
   const inner = codes.reduce((c, code, i) => g.bind(c, nth(params, i), code), ctx);
   return g.gen({ k: 'call', op: op.op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc }, inner);
 }
 
-/** Emits a JavaScript function that applies an operator argument to computed values, and returns its name. */
-export function passed(g: Gen, op: Arg, arity: number, ctx: Ctx, loc: Loc): string {
-  const names = Array.from({ length: arity }, (_, i) => `v${i}`);
-  const inner = g.loop(ctx);
-  const js = g.toId(applyOperator(g, op, names.map(id), inner, loc));
-  const f = g.name('f');
-  ctx.block.out.enclose(`const ${f} = (${names.join(', ')}) => {`, inner, `return ${js};\n};`);
-  return f;
+/** Emits a JavaScript function that applies an operator argument to a computed value, and returns its name. */
+export function passed(g: Gen, op: Arg | undefined, ctx: Ctx, loc: Loc): string {
+  const v = g.name('v');
+  return g.lambda(ctx, [v], (inner) => g.toId(applyOperator(g, op, [id(v)], inner, loc)));
 }
 
 /** Defines an operator that calls a method of the heap. */
-export function method(name: string, result: Code['rep'] = 'id', lazy = false): Native {
+export function method(name: string): Native {
   return (g, args, ctx, loc) => {
     const values = args.map((_, i) => g.part(value(args, i), ctx));
-    return { js: g.at(loc, `H.${name}(${g.operands(ctx, values).join(', ')})`), rep: result, ...(lazy ? { lazy } : {}) };
+    return { js: g.at(loc, `H.${name}(${g.operands(ctx, values).join(', ')})`), rep: 'id' };
   };
 }
 
 /** Defines an operator that a plain function computes. Lazy sets are enumerated before they are passed to it. */
-export function library(name: string, f: (heap: Heap, ...args: number[]) => number | boolean, result: Code['rep'] = 'id'): Native {
+export function library(f: (heap: Heap, ...args: number[]) => number | boolean, result: Code['rep'] = 'id'): Native {
   return (g, args, ctx, loc) => {
     // A part of another value, such as `r.field`, may be a lazy set too.
     const values = args.map((_, i) => g.tmpJs(ctx, `NORM(${g.any(value(args, i), ctx)}, ${g.loc(value(args, i).loc)})`));
-    return { js: g.at(loc, `${shared(g, name, f)}(${['H', ...values].join(', ')})`), rep: result };
+    return { js: callNative(g, loc, f, values), rep: result };
   };
-}
-
-/** Makes a function available to the generated program, and returns its name there. */
-export function shared(g: Gen, name: string, f: unknown): string {
-  const key = `library/${name}`;
-  const known = g.functions.get(key);
-  if (known !== undefined) return known;
-  const js = g.ref('J', f);
-  g.functions.set(key, js);
-  return js;
 }
 
 /** All permutations of a list of values. */
@@ -127,23 +125,14 @@ export function recordOf(heap: Heap, fields: Readonly<Record<string, number>>): 
   return heap.recFrom(shape, base);
 }
 
-/** The elements of an explicit set. */
-export function elementsOf(heap: Heap, set: number): number[] {
-  return Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
-}
-
 /**
  * Formats a value exactly as TLC would. TLC prints a set as 1..3 if it was written so, but this engine's values do not remember that.
  * @throws TlaError if the value contains a set that could have been written as an interval
  */
 export function certainText(heap: Heap, v: number): string {
   if (!hasNeighbours(heap, v)) return heap.toText(v);
-  throw new TlaError(
-    'unsupported',
-    `The text of ${heap.toText(v)}, where it may be of the form a..b, is not supported`,
-    undefined,
-    'text of an interval',
-  );
+  const message = `The text of ${heap.toText(v)}, where it may be of the form a..b, is not supported`;
+  throw new TlaError('unsupported', message, undefined, 'text of an interval');
 }
 
 /** Whether a value contains a set of integers that could have been written as an interval. */
@@ -162,8 +151,7 @@ export function hasNeighbours(heap: Heap, v: number): boolean {
 /** The elements of a sequence or of an explicit set. */
 export function items(heap: Heap, v: number): number[] {
   if (heap.isSeq(v)) return Array.from({ length: heap.len(v) }, (_, i) => heap.at(v, i + 1));
-  const o = heap.offset(v);
-  return Array.from(heap.arena.subarray(o, o + heap.size(v)));
+  return elementsOf(heap, v);
 }
 
 /** The arguments and values of a function. */
@@ -177,59 +165,8 @@ export function wrongArgument(heap: Heap, which: string, operatorName: string, e
   throw new TlaError('evaluation', `${operatorName} needs a ${expected} as its ${argument}, not ${heap.toText(given)}`);
 }
 
-/** Emits a fold. `walk` emits the loop, and `step` returns the code that computes the next value of the accumulator. */
-export function accumulate(
-  g: Gen,
-  base: string,
-  ctx: Ctx,
-  walk: (scope: Ctx, body: (inner: Ctx, step: (acc: Code) => Code) => void) => void,
-): Code {
-  const acc = g.name('a');
-  const scope = g.branch(ctx);
-  walk(scope, (inner, step) => inner.block.out.line(`${acc} = ${g.toId(step(id(acc)))};`));
-  const { out } = ctx.block;
-  out.line(`let ${acc} = ${base};`);
-  out.parts.push(scope.block.out);
-  return id(acc);
-}
-
-/** A loop over the elements of a sequence, or over its indices, in either direction. */
-export function overSequence(
-  g: Gen,
-  sequence: string,
-  from: 'first' | 'last',
-  what: 'elements' | 'indices',
-  ctx: Ctx,
-  body: (element: Code, inner: Ctx) => void,
-): void {
-  const i = g.name('i');
-  const inner = g.loop(ctx);
-  const { out } = ctx.block;
-  out.line(
-    from === 'first'
-      ? `for (let ${i} = 1, ${i}n = H.len(${sequence}); ${i} <= ${i}n; ${i}++) {`
-      : `for (let ${i} = H.len(${sequence}); ${i} > 0; ${i}--) {`,
-  );
-  const e = what === 'indices' ? int(i) : g.tmp(inner, id(`H.at(${sequence}, ${i})`));
-  body(e, inner);
-  out.parts.push(inner.block.out);
-  out.line('}');
-}
-
 /** Emits a statement for an operator that has a side effect and evaluates to TRUE. */
 export function statement(ctx: Ctx, js: string): Code {
   ctx.block.out.line(`${js};`);
   return { js: 'true', rep: 'bool' };
-}
-
-/** An argument that must be a sequence. */
-export function sequence(g: Gen, x: X, which: string, operatorName: string, ctx: Ctx): string {
-  const s = g.tmpJs(ctx, g.id(x, ctx));
-  const check = shared(
-    g,
-    'checkSequence',
-    (heap: Heap, which: string, name: string, s: number) => heap.isSeq(s) || wrongArgument(heap, which, name, 'sequence', s),
-  );
-  ctx.block.out.line(`P = ${g.loc(x.loc)}; ${check}(H, ${JSON.stringify(which)}, ${JSON.stringify(operatorName)}, ${s});`);
-  return s;
 }

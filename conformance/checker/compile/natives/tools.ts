@@ -1,23 +1,22 @@
 /** Native operators of GraphViz, Statistics, VectorClocks and TLCExt. */
 import { TlaError } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import type { X } from '../../semantics/ir.ts';
 import type { Run } from '../../semantics/run.ts';
 import { type Heap, K_REC, K_STR } from '../../values/heap.ts';
-import { bool, type Code } from '../generator/code.ts';
+import { bool, type Code, id, int } from '../generator/code.ts';
 import { fingerprint } from './java-values.ts';
-import { onRun, runOf } from './run.ts';
+import { callOnRun, onRun } from './run.ts';
 import {
+  allEvaluated,
+  callNative,
   elementsOf,
-  id,
-  int,
+  library,
   type Native,
   type NativeTable,
-  operator,
-  passed,
   recordOf,
   sequenceOf,
   setOf,
-  shared,
   statement,
   value,
   wrongArgument,
@@ -39,11 +38,7 @@ function dotDiGraph({ polynomial }: Run, heap: Heap, graph: number, nodeLabel: I
 }
 
 export const GRAPH_VIZ: NativeTable = {
-  DotDiGraph: (g, args, ctx, loc) => {
-    const graph = g.tmpJs(ctx, g.id(value(args, 0), ctx));
-    const labels = [1, 2].map((i) => passed(g, operator(args, i), 1, ctx, loc));
-    return id(g.at(loc, `${shared(g, 'DotDiGraph', dotDiGraph)}(${shared(g, 'run', g.model.run)}, H, ${graph}, ${labels.join(', ')})`));
-  },
+  DotDiGraph: (g, args, ctx, loc) => id(callOnRun(g, loc, dotDiGraph, allEvaluated(g, args, ctx, loc))),
 };
 
 // Statistics.
@@ -88,12 +83,7 @@ function chiSquare(heap: Heap, expected: number, actual: number, alpha: number):
   return !(chiSquareTail(wanted.length - 1, deviation) < level);
 }
 
-export const STATISTICS: NativeTable = {
-  ChiSquare: (g, args, ctx, loc) => {
-    const values = [0, 1, 2].map((i) => g.tmpJs(ctx, g.id(value(args, i), ctx)));
-    return bool(g.at(loc, `${shared(g, 'ChiSquare', chiSquare)}(H, ${values.join(', ')})`));
-  },
-};
+export const STATISTICS: NativeTable = { ChiSquare: library(chiSquare, 'bool') };
 
 // VectorClocks.
 
@@ -127,9 +117,8 @@ function byHost(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image
     const host = hostOf(entry);
     const clock = clockOf(entry);
     const hosts = elementsOf(heap, heap.norm(hostsOf(clock)));
-    const own = events.get(host) ?? [];
+    const own = getOrCompute(events, host, () => []);
     own.push({ entry, clock, time: heap.intVal(heap.apply(clock, host)), hosts, causes: new Set() });
-    events.set(host, own);
   }
   for (const own of events.values()) own.sort((a, b) => a.time - b.time);
   return new Map(inHashOrder(run, heap, [...events.keys()]).map((host) => [host, events.get(host) ?? []]));
@@ -176,26 +165,16 @@ function causalOrder(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: 
 }
 
 export const VECTOR_CLOCKS: NativeTable = {
-  CausalOrder: (g, args, ctx, loc) => {
-    const log = g.tmpJs(ctx, g.id(value(args, 0), ctx));
-    const operators = [1, 2, 3].map((i) => passed(g, operator(args, i), 1, ctx, loc));
-    return id(g.at(loc, `${shared(g, 'CausalOrder', causalOrder)}(${shared(g, 'run', g.model.run)}, H, ${log}, ${operators.join(', ')})`));
-  },
+  CausalOrder: (g, args, ctx, loc) => id(callOnRun(g, loc, causalOrder, allEvaluated(g, args, ctx, loc))),
 };
 
 // TLCExt.
 
 /** AssertError(message, expression) is true if the expression fails with that message. If the engine's message differs, the answer is unknown. */
 const assertError: Native = (g, args, ctx, loc) => {
-  const words = g.tmpJs(ctx, g.id(value(args, 0), ctx));
-  const inner = g.loop(ctx);
-  const js = g.any(value(args, 1), inner);
-  const f = g.name('f');
-  const { out } = ctx.block;
-  out.enclose(`const ${f} = () => {`, inner, `return ${js};\n};`);
-  const result = g.name('t');
-  out.line(`const ${result} = ${g.at(loc, `${shared(g, 'AssertError', failsWith)}(H, ${words}, ${f})`)};`);
-  return bool(result);
+  const words = g.computed(value(args, 0), ctx);
+  const evaluate = g.lambda(ctx, [], (inner) => g.any(value(args, 1), inner));
+  return g.tmp(ctx, bool(callNative(g, loc, failsWith, [words, evaluate])));
 };
 
 function failsWith(heap: Heap, expected: number, evaluate: () => number): boolean {
@@ -216,8 +195,7 @@ function failsWith(heap: Heap, expected: number, evaluate: () => number): boolea
 export const TLC_EXT_TOOLS: NativeTable = {
   AssertError: assertError,
   // Only the lower 32 bits fit in a TLC integer.
-  TLCFP: (g, args, ctx, loc) =>
-    int(g.at(loc, `${shared(g, 'TLCFP', lowerHalf)}(${shared(g, 'run', g.model.run)}, H, ${g.tmpJs(ctx, g.id(value(args, 0), ctx))})`)),
+  TLCFP: (g, args, ctx, loc) => int(callOnRun(g, loc, lowerHalf, allEvaluated(g, args, ctx, loc))),
 };
 
 function lowerHalf({ polynomial }: Run, heap: Heap, v: number): number {
@@ -241,13 +219,9 @@ function traceTo(run: Run, heap: Heap, variables: readonly string[], last?: numb
 const trace: Native = (g, _args, ctx, loc): Code => {
   const { variables } = g.model.module;
   const state: X = { k: 'record', fields: variables.map((sym) => ({ name: sym.name, value: { k: 'ref', sym, loc } })), loc };
-  const last = ctx.mode === 'S' ? [] : [g.tmpJs(ctx, g.id(state, ctx))];
-  const names = shared(
-    g,
-    'variableNames',
-    variables.map((v) => v.name),
-  );
-  return g.tmp(ctx, id(g.at(loc, `${shared(g, 'Trace', traceTo)}(${[runOf(g), 'H', names, ...last].join(', ')})`)));
+  const last = ctx.mode === 'S' ? [] : [g.computed(state, ctx)];
+  const names = g.shared(variables.map((v) => v.name));
+  return g.tmp(ctx, id(callOnRun(g, loc, traceTo, [names, ...last])));
 };
 
 /** The value of CounterExample if nothing is violated. */
@@ -260,17 +234,13 @@ const pickSuccessor: Native = (g, args, ctx, loc) => {
   const js = g.bool(value(args, 0), ctx);
   // In a constraint or an invariant there is no step to be picked.
   if (ctx.mode === 'T') return bool(`(${js}, true)`);
-  return bool(g.at(loc, `(${js} || ${shared(g, 'PickSuccessor', picked)}(${runOf(g)}))`));
+  return bool(g.at(loc, `(${js} || ${callOnRun(g, loc, picked)})`));
 };
 
 function picked(run: Run): boolean {
   if (run.level === 0) return true;
-  throw new TlaError(
-    'unsupported',
-    'PickSuccessor asks a person which step to take, and there is nobody to ask',
-    undefined,
-    'PickSuccessor',
-  );
+  const message = 'PickSuccessor asks a person which step to take, and there is nobody to ask';
+  throw new TlaError('unsupported', message, undefined, 'PickSuccessor');
 }
 
 /** A breadth-first search never evaluates the argument of TLCDefer. */
@@ -292,8 +262,8 @@ const evalDefinition: Native = (g, args, ctx, loc) => {
 
 export const TLC_EXT_TRACE: NativeTable = {
   Trace: trace,
-  CounterExample: onRun('CounterExample', (run, heap) => run.counterexample ?? noCounterexample(heap)),
+  CounterExample: onRun((run, heap) => run.counterexample ?? noCounterexample(heap)),
   PickSuccessor: pickSuccessor,
-  TLCDefer: (g, _args, ctx, loc) => statement(ctx, g.at(loc, `${shared(g, 'TLCDefer', deferred)}(${runOf(g)})`)),
+  TLCDefer: (g, _args, ctx, loc) => statement(ctx, callOnRun(g, loc, deferred)),
   TLCEvalDefinition: evalDefinition,
 };

@@ -2,7 +2,8 @@
 import { TlaError } from '../../common/errors.ts';
 import { type Heap, K_STR } from '../../values/heap.ts';
 import { binomial } from '../../values/sizes.ts';
-import { entries, int, library, type Native, type NativeTable, recordOf, shared, value, wrongArgument } from './support.ts';
+import { int } from '../generator/code.ts';
+import { entries, library, type Native, type NativeTable, recordOf, value, wrongArgument } from './support.ts';
 
 /** Serializes an SVG element. Attributes use single quotes, and `_` in their names becomes `-`. */
 function svgText(heap: Heap, element: number): string {
@@ -20,9 +21,10 @@ function point(heap: Heap, x: number, y: number): number {
 
 /** The position of node n of m on a circle. */
 function ringNode(heap: Heap, cx: number, cy: number, r: number, n: number, m: number): number {
-  const [x, y, radius, i, of] = [heap.intVal(cx), heap.intVal(cy), heap.intVal(r), heap.intVal(n), heap.intVal(m)];
-  const angle = ((2 * Math.PI) / of) * i;
-  return point(heap, x + radius * Math.cos(angle), y + radius * Math.sin(angle));
+  const centre = { x: heap.intVal(cx), y: heap.intVal(cy) };
+  const radius = heap.intVal(r);
+  const angle = heap.intVal(n) * ((2 * Math.PI) / heap.intVal(m));
+  return point(heap, centre.x + radius * Math.cos(angle), centre.y + radius * Math.sin(angle));
 }
 
 function pointOnLine(heap: Heap, from: number, to: number, segment: number): number {
@@ -34,9 +36,9 @@ function pointOnLine(heap: Heap, from: number, to: number, segment: number): num
 }
 
 export const SVG: NativeTable = {
-  SVGElemToString: library('SVGElemToString', (heap, e) => heap.str(svgText(heap, e))),
-  NodeOfRingNetwork: library('NodeOfRingNetwork', ringNode),
-  PointOnLine: library('PointOnLine', pointOnLine),
+  SVGElemToString: library((heap, e) => heap.str(svgText(heap, e))),
+  NodeOfRingNetwork: library(ringNode),
+  PointOnLine: library(pointOnLine),
 };
 
 function atoi(heap: Heap, v: number): number {
@@ -45,15 +47,15 @@ function atoi(heap: Heap, v: number): number {
   return Number(text) + 0;
 }
 
-export const IO_UTILS: NativeTable = { atoi: library('atoi', atoi, 'int') };
+export const IO_UTILS: NativeTable = { atoi: library(atoi, 'int') };
 
-export const TLC_EXT: NativeTable = { TLCModelValue: library('TLCModelValue', (heap, name) => heap.model(heap.strVal(name))) };
+export const TLC_EXT: NativeTable = { TLCModelValue: library((heap, name) => heap.model(heap.strVal(name))) };
 
 // Bitwise and Combinatorics compute as Java does, with 32 bits.
 
 /** An operator on integers that a plain function computes. */
-function onIntegers(name: string, f: (...args: number[]) => number): Native {
-  return (g, args, ctx, loc) => int(g.at(loc, `${shared(g, name, f)}(${args.map((_, i) => g.int(value(args, i), ctx)).join(', ')})`));
+function onIntegers(f: (...args: number[]) => number): Native {
+  return (g, args, ctx, loc) => int(g.at(loc, `${g.shared(f)}(${args.map((_, i) => g.int(value(args, i), ctx)).join(', ')})`));
 }
 
 /** Flips the bits below the highest one that is set; TLC's mask for 0 and for negative numbers is Java's. */
@@ -62,11 +64,11 @@ function not(x: number): number {
 }
 
 export const BITWISE: NativeTable = {
-  '&': onIntegers('&', (x, y) => x & y),
-  '|': onIntegers('|', (x, y) => x | y),
-  '^^': onIntegers('^^', (x, y) => x ^ y),
-  Not: onIntegers('Not', not),
-  shiftR: onIntegers('shiftR', (x, n) => (x >>> n) | 0),
+  '&': onIntegers((x, y) => x & y),
+  '|': onIntegers((x, y) => x | y),
+  '^^': onIntegers((x, y) => x ^ y),
+  Not: onIntegers(not),
+  shiftR: onIntegers((x, n) => (x >>> n) | 0),
 };
 
 function choose(n: number, k: number): number {
@@ -76,4 +78,4 @@ function choose(n: number, k: number): number {
   return out;
 }
 
-export const COMBINATORICS: NativeTable = { choose: onIntegers('choose', choose) };
+export const COMBINATORICS: NativeTable = { choose: onIntegers(choose) };

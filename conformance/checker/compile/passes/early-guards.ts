@@ -5,7 +5,7 @@
  */
 import type { Binder, X } from '../../semantics/ir.ts';
 import { isCostly } from '../generator/arguments.ts';
-import type { Ctx } from '../generator/code.ts';
+import type { At, Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 import { keysOf } from '../generator/state.ts';
@@ -21,12 +21,10 @@ interface EarlyGuards {
 /** With fewer loops, the trial costs about as much as it saves. */
 const MIN_NAMES = 3;
 
-const conjuncts = (x: X): readonly X[] => (x.k === 'prim' && x.op === '/\\' ? x.args.flatMap(conjuncts) : [x]);
-
 /** The first conjuncts, for as long as each is cheap and has exactly one of the names. */
-function guardsByName({ analysis }: Gen, names: readonly Binder[], condition: X, ctx: Ctx): EarlyGuards['of'] {
+function guardsByName({ analysis }: Gen, names: readonly Binder[], conjuncts: Iterable<At>): EarlyGuards['of'] {
   const found = new Map<Binder, X>();
-  for (const guard of conjuncts(condition)) {
+  for (const { x: guard, ctx } of conjuncts) {
     const [name, other] = names.filter(({ syms }) => syms.some((sym) => analysis.mentions(guard, sym)));
     if (name === undefined || other !== undefined || isCostly(analysis, guard, ctx.env)) break;
     const before = found.get(name);
@@ -41,19 +39,20 @@ function isPlainSet(g: Gen, { set, tuple }: Binder, ctx: Ctx): boolean {
 }
 
 /**
- * Emits the trial. @param names one for each loop, the innermost first @param condition the rounds in which it is false have no effect
+ * Emits the trial. @param names one for each loop, the innermost first @param conjuncts the rounds in which one is false have no effect
  * @returns undefined if no guard can be tested early
  */
-export function earlyGuards(g: Gen, names: readonly Binder[], condition: X, ctx: Ctx): EarlyGuards | undefined {
+export function earlyGuards(g: Gen, names: readonly Binder[], conjuncts: Iterable<At>, ctx: Ctx): EarlyGuards | undefined {
   if (!ctx.frozen || names.length < MIN_NAMES) return undefined;
-  const guards = guardsByName(g, names, condition, ctx);
+  const guards = guardsByName(g, names, conjuncts);
   if (!names.slice(1).some((name) => guards.has(name)) || !names.every((name) => isPlainSet(g, name, ctx))) return undefined;
   const trial: Ctx = { ...g.loop(ctx), tabulating: true };
   for (const name of names) {
-    const [set, i, element] = [g.tmpJs(trial, g.any(name.set, trial)), g.name('i'), g.name('e')];
+    const set = g.tmpJs(trial, g.any(name.set, trial));
     trial.block.out.line(`if (!H.isSet(${set}) || !H.isSettled(${set})) return false;`);
     const guard = guards.get(name);
     if (guard === undefined) continue;
+    const [i, element] = [g.name('i'), g.name('e')];
     const round = name.syms.reduce((at, sym) => g.bind(at, sym, { js: element, rep: 'id' }), g.loop(trial));
     const head = `for (let ${i} = 0; ${i} < H.size(${set}); ${i}++) {\nconst ${element} = H.elem(${set}, ${i});`;
     trial.block.out.enclose(head, round, `${g.bool(guard, round)};\n}`);

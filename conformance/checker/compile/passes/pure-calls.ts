@@ -1,9 +1,10 @@
 /** Remembers the results of an operator that loops and reads no variable, such as `Quorums(S)`, by the values of its arguments. */
 import { nth } from '../../common/cast.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import { type Arg, bodyOf, type OpSym, type X } from '../../semantics/ir.ts';
-import { NONE, TRUE } from '../../values/heap.ts';
+import { NONE } from '../../values/heap.ts';
 import { isCostly } from '../generator/arguments.ts';
-import { bool, type Code, type Ctx, isSimple, lookup, NO_CACHES } from '../generator/code.ts';
+import { type Code, type Ctx, fromId, isSimple, lookup, NO_CACHES } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { unfold } from '../generator/names.ts';
 import { pathOf } from '../generator/state.ts';
@@ -32,7 +33,7 @@ export function rememberedCall(g: Gen, op: OpSym, args: readonly Arg[], ctx: Ctx
   const values = args.map((arg) => g.tmp(ctx, g.gen(arg, ctx)));
   const start: Ctx = { ...g.branch(ctx), env: undefined, cached: NO_CACHES };
   const inner = op.params.reduce((at, sym, i) => g.bind(at, sym, nth(values, i)), start);
-  const keys = values.map((value) => (value.rep === 'id' ? value.js : g.toId(value)));
+  const keys = values.map((value) => g.toAny(value));
   return remembered(g, op, keys, g.gen(bodyOf(op), inner), inner, ctx);
 }
 
@@ -42,16 +43,14 @@ export function rememberedCall(g: Gen, op: OpSym, args: readonly Arg[], ctx: Ctx
  */
 export function remembered(g: Gen, op: OpSym, keys: readonly string[], result: Code, inner: Ctx, ctx: Ctx, areValues = 'true'): Code {
   // Only the code that produced a lazy set is ready for one.
-  const name = `results/${g.opKey(op)}/${keys.length}/${result.lazy === true}`;
-  const cache = g.functions.get(name) ?? g.ref('kept', new CallCache(keys.length));
-  g.functions.set(name, cache);
+  const name = `results/${g.ordinal(op)}/${keys.length}/${result.lazy === true}`;
+  const cache = getOrCompute(g.functions, name, () => g.ref('kept', new CallCache(keys.length)));
   const js = g.name('t');
   const push = keys.map((key) => `${cache}.push(${key})`).join(', ');
   const find = `let ${js} = ${areValues} ? (${push}, ${cache}.find()) : ${NONE};`;
   // A deferred value, such as a function on Nat, may read the state.
   const areFixed = [...keys, js].map((id) => `!H.isDeferred(${id})`).join(' && ');
   const keep = `if (${areValues} && ${areFixed}) ${push}, ${cache}.keep(${js});`;
-  const value = result.rep === 'id' ? result.js : g.toId(result);
-  ctx.block.out.enclose(`${find}\nif (${js} === ${NONE}) {`, inner, `${js} = ${value};\n${keep}\n}`);
-  return result.rep === 'bool' ? bool(`(${js} === ${TRUE})`) : { js, rep: 'id', lazy: result.lazy === true };
+  ctx.block.out.enclose(`${find}\nif (${js} === ${NONE}) {`, inner, `${js} = ${g.toAny(result)};\n${keep}\n}`);
+  return fromId(js, result);
 }

@@ -1,19 +1,21 @@
 /** The table of handlers for each kind of expression, and the evaluation of constants at compile time. */
 import { linked } from '../../common/cast.ts';
 import { isStackOverflow, TlaError } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import { balanced } from '../../semantics/chains.ts';
 import { bodyOf, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
 import type { Model } from '../../semantics/model.ts';
-import { Heap, TRUE } from '../../values/heap.ts';
+import { Heap } from '../../values/heap.ts';
 import { compileAction } from '../actions/actions.ts';
 import { genComposed } from '../actions/composition.ts';
 import { genEnabled } from '../actions/enabled.ts';
 import { type Analysis, analysisOf } from '../analysis/analysis.ts';
+import { changedOf, prim, unchangedOf } from '../analysis/forms.ts';
 import { FUNCTIONS, genEndlessFunction, genEndlessSet, isEndless } from '../collections/functions.ts';
-import { forEach, genMember, genUnionOfPowers, memberOf, SETS } from '../collections/sets.ts';
+import { forEach, genMember, genUnionOfPowers, memberOf, quantified, SETS } from '../collections/sets.ts';
 import { arg, CONTROL, drawn, LOGIC } from '../expressions/expr.ts';
 import { genRecursiveApply } from '../expressions/recursive-definitions.ts';
-import { type Binding, bool, type Code, type Ctx, type Env, konst, lookup, type Member } from '../generator/code.ts';
+import { type Binding, bool, type Code, type Ctx, type Env, fromId, konst, lookup, type Member } from '../generator/code.ts';
 import { Gen, type Handler, type Handlers } from '../generator/gen.ts';
 import { memoized } from '../generator/memo.ts';
 import { link } from '../generator/runtime.ts';
@@ -27,30 +29,16 @@ function setOperator(method: string): Primitive {
   return (g, x, ctx) => {
     const a = g.gen(arg(x, 0), ctx);
     const b = g.gen(arg(x, 1), ctx);
-    const lazy = (a.lazy ?? false) || (b.lazy ?? false) || isLazyConstant(g, a) || isLazyConstant(g, b);
-    return { js: g.at(x.loc, `H.${method}(${raw(g, a)}, ${raw(g, b)})`), rep: 'id', ...(lazy ? { lazy } : {}) };
+    const lazy = [a, b].some((c) => c.lazy === true || (c.konst !== undefined && !g.heap.isSettled(c.konst)));
+    return { js: g.at(x.loc, `H.${method}(${g.toAny(a)}, ${g.toAny(b)})`), rep: 'id', lazy };
   };
-}
-
-function isLazyConstant(g: Gen, c: Code): boolean {
-  return c.konst !== undefined && !g.heap.isSettled(c.konst);
-}
-
-function raw(g: Gen, c: Code): string {
-  return c.rep === 'id' ? c.js : g.toId(c);
 }
 
 function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   const [a, b] = [arg(x, 0), arg(x, 1)];
   if (keysOf(g, a, ctx) === undefined && keysOf(g, b, ctx) === undefined)
     return bool(g.at(x.loc, `H.subseteq(${g.any(a, ctx)}, ${g.any(b, ctx)})`));
-  const [t, label] = [g.name('q'), g.name('L')];
-  const scope = g.branch(ctx);
-  forEach(g, a, scope, (e, inner) => {
-    inner.block.out.line(`if (!${memberOf(g, e, b, inner).js}) { ${t} = false; break ${label}; }`);
-  });
-  ctx.block.out.parts.push(`let ${t} = true;\n${label}: {`, scope.block.out, '}');
-  return bool(t);
+  return quantified(g, 'A', ctx, (scope, test) => forEach(g, a, scope, (e, inner) => test(memberOf(g, e, b, inner).js, inner)));
 }
 
 function genDomain(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
@@ -85,17 +73,13 @@ const PRIMITIVES: Readonly<Record<string, Primitive>> = {
     const sets = arg(x, 0);
     if (sets.k !== 'setEnum' || sets.items.length === 0) return genUnionOfPowers(g, sets, ctx) ?? bigUnion(g, x, ctx);
     // A single member must be a set too.
-    return g.gen(
-      balanced(sets.items.length === 1 ? [...sets.items, { ...sets, items: [] }] : sets.items, (a, b) => ({
-        k: 'prim',
-        op: '\\cup',
-        args: [a, b],
-        loc: x.loc,
-      })),
-      ctx,
-    );
+    const members = sets.items.length === 1 ? [...sets.items, { ...sets, items: [] }] : sets.items;
+    const union = balanced(members, (a, b) => prim('\\cup', [a, b], x.loc));
+    return g.gen(union, ctx);
   },
   DOMAIN: genDomain,
+  ENABLED: genEnabled,
+  '\\cdot': (g, x, ctx) => genComposed(g, x, ctx, compileAction),
   BOOLEAN: (g) => konst(g.heap.booleanSet),
   STRING: (g) => konst(g.heap.stringSet),
   '[]': (g, x, ctx) => temporal(g, '[]A', x, ctx),
@@ -145,18 +129,13 @@ function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | 
     out.parts.push(inner.block.out);
     return value;
   }
-  const at =
-    [...axes.constant].reduce(
-      (js, [i, m]) => (js === '' ? i : `(${js}) * ${m} + ${i}`),
-      axes.member === undefined ? '' : ordinal(g, axes.member),
-    ) || '0';
+  let at = axes.member === undefined ? '0' : ordinal(g, axes.member);
+  for (const [index, range] of axes.constant) at = at === '0' ? index : `(${at}) * ${range} + ${index}`;
   const table = g.ref('V', { of: new Int32Array(size).fill(-2) });
   const t = g.name('t');
-  out.line(`let ${t} = ${table}.of[${at}];\nif (${t} === -2 || ${t} === undefined) {`);
-  out.parts.push(inner.block.out);
-  out.line(`${t} = ${value.rep === 'id' ? value.js : g.toId(value)};\nKEEP(${table}, ${at}, ${t});\n}`);
-  if (value.rep === 'bool') return { js: `(${t} === ${TRUE})`, rep: 'bool' };
-  return { js: t, rep: 'id', ...(value.lazy === undefined ? {} : { lazy: value.lazy }) };
+  const miss = `let ${t} = ${table}.of[${at}];\nif (${t} === -2 || ${t} === undefined) {`;
+  out.enclose(miss, inner, `${t} = ${g.toAny(value)};\nKEEP(${table}, ${at}, ${t});\n}`);
+  return fromId(t, value);
 }
 
 /** The number of an element. */
@@ -208,21 +187,14 @@ const PLAIN: Handlers = {
   fcn: (g, x, ctx) => (isEndless(g, x.bounds) ? genEndlessFunction(g, x, ctx) : FUNCTIONS.fcn(g, x, ctx)),
   fcnApply: (g, x, ctx) => genRecursiveApply(g, x, ctx) ?? FUNCTIONS.fcnApply(g, x, ctx),
   setFilter: (g, x, ctx) => (isEndless(g, [x.bound]) ? genEndlessSet(g, x, ctx) : SETS.setFilter(g, x, ctx)),
-  prim: (g, x, ctx) => {
-    if (x.op === '\\cdot') return genComposed(g, x, ctx, compileAction);
-    return x.op === 'ENABLED' ? genEnabled(g, x, ctx) : genPrimitive(g, x, ctx);
-  },
+  prim: genPrimitive,
   boxAction: (g, x, ctx) => {
-    const same: X = { k: 'prim', op: 'UNCHANGED', args: [x.sub], loc: x.loc };
+    const same: X = unchangedOf(x.sub, x.loc);
     // Test for stuttering first, because that is cheaper. If A has visible effects, evaluate it first, as TLC does.
     const args = g.analysis.shows(x.action) ? [x.action, same] : [same, x.action];
     return g.gen({ k: 'prim', op: '\\/', args, loc: x.loc }, ctx);
   },
-  angleAction: (g, x, ctx) => {
-    const same: X = { k: 'prim', op: 'UNCHANGED', args: [x.sub], loc: x.loc };
-    const changed: X = { k: 'prim', op: '~', args: [same], loc: x.loc };
-    return g.gen({ k: 'prim', op: '/\\', args: [x.action, changed], loc: x.loc }, ctx);
-  },
+  angleAction: (g, x, ctx) => g.gen(prim('/\\', [x.action, changedOf(x.sub, x.loc)], x.loc), ctx),
   fairness: (g, x, ctx) => temporal(g, x.strong ? 'SF' : 'WF', x, ctx),
 };
 
@@ -257,17 +229,8 @@ const constantsOf = new WeakMap<Analysis, WeakMap<X, { id: number | undefined }>
 
 /** A generator for one program over `model`. */
 export function createGen(model: Model, layout: Layout, onPrint: Print = discard): Gen {
-  const analysis = analysisOf(model);
-  const constants = constantsOf.get(analysis) ?? new WeakMap();
-  constantsOf.set(analysis, constants);
-  return new Gen({
-    heap: model.heap,
-    model,
-    layout,
-    handlers: HANDLERS,
-    evaluate: (g, x) => evaluateConstant(g, x, undefined, onPrint),
-    constants,
-  });
+  const constants = getOrCompute(constantsOf, analysisOf(model), () => new WeakMap());
+  return new Gen(model, layout, { handlers: HANDLERS, evaluate: (g, x) => evaluateConstant(g, x, undefined, onPrint), constants });
 }
 
 /** Receives the output of Print and PrintT while constants are evaluated. */

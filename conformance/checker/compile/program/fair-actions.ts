@@ -1,4 +1,6 @@
 /** Recognises an action of a temporal formula as a part of the next-state relation. The search then knows when it is enabled and when it is taken. */
+
+import { getOrCompute } from '../../common/memo.ts';
 import type { X } from '../../semantics/ir.ts';
 import { bindingOf, type Scope } from '../../semantics/unfolding.ts';
 import { type ActionInstance, type EvaluateIn, splitActions } from '../actions/split.ts';
@@ -57,13 +59,7 @@ export class NextParts {
     const next = g.model.next?.x;
     if (next?.k === 'call' && action.k === 'call' && next.op === action.op && action.args.length === 0 && bindings.length === 0)
       return instances.map((_, i) => i);
-    if (byKey.size === 0)
-      instances.forEach((instance, i) => {
-        const key = this.keyOf(instance);
-        const same = byKey.get(key) ?? [];
-        same.push(i);
-        byKey.set(key, same);
-      });
+    if (byKey.size === 0) instances.forEach((instance, i) => getOrCompute(byKey, this.keyOf(instance), () => []).push(i));
     let budget = EVALUATIONS * instances.length;
     const evaluate: EvaluateIn = (x, env) => {
       const value = budget > 0 ? evaluateConstant(g, x, () => env) : undefined;

@@ -1,7 +1,8 @@
 /** A model compiled for one layout: JavaScript that loads states, generates successors, and evaluates predicates on them. */
 import { linked, nth } from '../../common/cast.ts';
 import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
-import { bodyOf, type OpSym, variableIn, withoutValue, type X } from '../../semantics/ir.ts';
+import { getOrCompute } from '../../common/memo.ts';
+import { bodyOf, type OpSym, type ParamSym, variableIn, withoutValue, type X } from '../../semantics/ir.ts';
 import { levelOf } from '../../semantics/levels.ts';
 import { actionProperties, type Model, type Named } from '../../semantics/model.ts';
 import { K_LAZY } from '../../values/heap.ts';
@@ -9,10 +10,12 @@ import { ActionCompiler } from '../actions/actions.ts';
 import { type ActionCoverage, type Counted, GuardTable } from '../actions/guards.ts';
 import { type ActionInstance, splitActions } from '../actions/split.ts';
 import { listed, stateCode, valuesCode } from '../actions/state-code.ts';
+import { nativeOf } from '../analysis/forms.ts';
 import { inductive } from '../expressions/inductive.ts';
 import { anyChanged } from '../generator/arguments.ts';
-import type { Ctx, Mode } from '../generator/code.ts';
+import { type Ctx, id, type Mode } from '../generator/code.ts';
 import type { Budget, Gen } from '../generator/gen.ts';
+import { declare } from '../generator/outline.ts';
 import { link } from '../generator/runtime.ts';
 import type { Buffers, Sink } from '../runtime/buffers.ts';
 import { type Layout, plainLayout } from '../runtime/layout.ts';
@@ -115,41 +118,31 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   const g = createGen(model, layout);
   g.heavy = options.heavy ?? g.heavy;
   g.budget = options.budget;
-  const parts = new Map<string, string>();
   const buffers = stateCode(g);
   const cache = new StepCache(g.heap, buffers);
   if (g.thresholds.cachedEdges > 0 && options.cached !== false) g.cache = cache;
-  g.link.globals.line(`var W = ${g.ref('W', cache)};`);
+  g.link.globals.line(`var W = ${g.ref('W', cache.recorder)};`);
   valuesCode(g);
   initCode(g);
   const guards = options.coverage ? new GuardTable(g, options.coverage) : undefined;
   const instances = nextCode(g, guards, options.isWanted);
-  const predicates = (items: readonly Named[], prefix: string, mode: Mode): void =>
-    items.forEach((p, i) => parts.set(`${prefix}${i}`, predicate(g, p.x, mode)));
-  const boxed = actionProperties(model);
-  model.invariants.forEach((p, i) =>
-    parts.set(
-      `inv${i}`,
-      inductive(g, p.x, () => predicate(g, p.x, 'T')),
-    ),
-  );
-  predicates(model.impliedInits, 'ini', 'T');
+  const compiled = (items: readonly Named[], mode: Mode): readonly Compiled[] => items.map((p) => ({ ...p, js: predicate(g, p.x, mode) }));
+  const invariants = model.invariants.map((p) => ({ ...p, js: inductive(g, p.x, () => predicate(g, p.x, 'T')) }));
+  const impliedInits = compiled(model.impliedInits, 'T');
   const { ofStates, ofSteps } = boundsOf(model);
-  predicates(ofStates, 'con', 'T');
-  predicates(ofSteps, 'acc', 'S');
-  const moves = model.impliedActions.map((a, i) => {
-    const { holds, matters } = stepwise(g, predicate(g, nth(boxed, i).x, 'S'), a);
-    parts.set(`act${i}`, holds);
-    return matters;
-  });
+  const constraints = compiled(ofStates, 'T');
+  const actionConstraints = compiled(ofSteps, 'S');
+  const impliedActions = actionProperties(model).map((p, i) => ({ ...p, ...stepwise(g, p.x, nth(model.impliedActions, i)) }));
   // Is there an action property that the step could violate?
-  g.link.globals.line(`function moves() { return ${moves.join(' || ') || 'false'}; }`);
+  g.link.globals.line(`function moves() { return ${impliedActions.map(({ matters }) => matters).join(' || ') || 'false'}; }`);
   const temporal = options.temporal ? temporalCode(g, instances, options.temporal) : undefined;
-  temporal?.functions.forEach((js) => parts.set(js, js));
-  calledFrom(g, options.calls, guards).forEach((js, name) => parts.set(name, js));
-  if (model.view !== undefined) parts.set('view', valueFunction(g, model.view.x, 'T'));
+  const calls = options.calls === undefined ? new Map<string, string>() : calledFrom(g, options.calls, guards);
+  const view = model.view && stateFunction(g, model.view.x, 'T', 'id');
   guards?.close(g);
-  const { run, text } = link(g, returned(parts), options.onPrint ?? (() => {}));
+  const predicates = [invariants, impliedInits, constraints, actionConstraints, impliedActions].flat().map(({ js }) => js);
+  const exported = [...predicates, ...(temporal?.functions ?? []), ...calls.values()];
+  const body = `return { assign, init, run, moves, readS, readT, position: () => P, view: ${view}, ${exported.join(', ')} };`;
+  const { run, text } = link(g, body, options.onPrint ?? (() => {}));
   const api = linked<() => Api>(run)();
   buffers.moves = api.moves;
   cache.link(
@@ -157,8 +150,8 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
     instances.map(({ x }) => isCached(g, x, guards)),
   );
   const fn = (key: string): (() => boolean) => linked(api[key]);
-  const table = (items: readonly Named[], prefix: string): Predicate[] =>
-    items.map((p, i) => ({ name: p.name, x: p.x, holds: fn(`${prefix}${i}`) }));
+  const table = (items: readonly Compiled[]): Predicate[] => items.map(({ name, x, js }) => ({ name, x, holds: fn(js) }));
+  const call: Program['value'] = (name, ...args) => linked<Call>(api[calls.get(name) ?? ''])(...args);
   return {
     model,
     layout,
@@ -170,16 +163,16 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
     init: api.init,
     next: () => cache.next(),
     step: (instance) => cache.one(instance),
-    perform: (name, ...args) => linked<Call>(api[name])(...args),
-    value: (name, ...args) => linked<Call>(api[name])(...args),
+    perform: call,
+    value: call,
     readS: api.readS,
     readT: api.readT,
-    invariants: table(model.invariants, 'inv'),
-    impliedInits: table(model.impliedInits, 'ini'),
-    constraints: table(ofStates, 'con'),
-    actionConstraints: table(ofSteps, 'acc'),
-    impliedActions: table(boxed, 'act'),
-    view: model.view === undefined ? undefined : linked(api.view),
+    invariants: table(invariants),
+    impliedInits: table(impliedInits),
+    constraints: table(constraints),
+    actionConstraints: table(actionConstraints),
+    impliedActions: table(impliedActions),
+    view: api.view,
     temporal: temporal?.linked(fn),
     predicate: (x, mode, isOptimized) => laterPredicate(g, x, mode, isOptimized),
     constant: (x) => g.constantOf(x),
@@ -219,19 +212,12 @@ function boundsOf({ constraints, actionConstraints, possible = [] }: Model): Rea
   };
 }
 
-/** The return statement of the generated program, which exports its functions. */
-function returned(parts: ReadonlyMap<string, string>): string {
-  const exported = [...parts].map(([key, name]) => `${key}: ${name}`);
-  return `return { assign, init, run, moves, readS, readT, position: () => P, ${exported.join(', ')} };`;
-}
-
 /** The members of a program that move states in and out. */
 function rowsOf(buffers: Buffers, cache: StepCache): Pick<Program, RowMembers> {
   const load: Program['load'] = (rows, offset, fpA, fpB) => {
     cache.makeRoom();
     return buffers.load(rows, offset, fpA, fpB);
   };
-  let row = new Int32Array(64);
   return {
     load,
     setSink: (sink) => {
@@ -240,12 +226,7 @@ function rowsOf(buffers: Buffers, cache: StepCache): Pick<Program, RowMembers> {
     rehash: () => buffers.rehash(),
     rowLength: () => buffers.length('T'),
     store: (rows, offset) => buffers.store('T', rows, offset),
-    advance: (fpA, fpB) => {
-      const length = buffers.length('T');
-      if (length > row.length) row = new Int32Array(length * 2);
-      buffers.store('T', row, 0);
-      load(row, 0, fpA, fpB);
-    },
+    advance: (fpA, fpB) => load(buffers.row('T'), 0, fpA, fpB),
     hash: () => buffers.hash(),
     hashA: () => buffers.hashA,
     hashB: () => buffers.hashB,
@@ -256,14 +237,14 @@ type RowMembers = 'load' | 'setSink' | 'rehash' | 'rowLength' | 'store' | 'advan
 
 type Call = (...args: readonly number[]) => number;
 
-interface Api {
-  readonly [predicate: string]: unknown;
-  readonly assign: Program['assign'];
-  readonly init: () => void;
+/** A formula with the name of its JavaScript function. */
+type Compiled = Named & { readonly js: string };
+
+/** The functions that the generated code exports. */
+interface Api extends Pick<Program, 'assign' | 'init' | 'readS' | 'readT' | 'view'> {
+  readonly [name: string]: unknown;
   readonly run: (instance: number) => void;
   readonly moves: () => boolean;
-  readonly readS: () => number[];
-  readonly readT: () => number[];
   readonly position: () => number;
 }
 
@@ -273,7 +254,7 @@ interface Api {
  */
 export function isTrue(model: Model, { x }: Named, what: string, onPrint: (text: string) => void): boolean {
   if (levelOf(x) > 0) {
-    const printed = x.k === 'call' && x.op.k === 'op' && x.op.native === 'TLC!PrintT' ? variableIn(x) : undefined;
+    const printed = nativeOf(x) === 'TLC!PrintT' ? variableIn(x) : undefined;
     if (printed === undefined) throw new TlaError('parse', `The ${what} must be a constant expression`, x.loc);
     // PrintT(e) is TRUE, whatever e is, so SANY takes it for a constant. Only TLC evaluates e.
     throw withoutValue(printed);
@@ -284,8 +265,10 @@ export function isTrue(model: Model, { x }: Named, what: string, onPrint: (text:
   return withPlace(linked<() => boolean>(link(g, `${ctx.block.out}\nreturn ${js};`, onPrint).run), () => x.loc);
 }
 
+type Action = Pick<ActionInstance, 'name' | 'loc' | 'x' | 'root'>;
+
 /** Emits the call that outputs a complete state. There is one function for each set of assigned variables. */
-function emitNext(g: Gen, ctx: Ctx, action: Pick<ActionInstance, 'name' | 'loc'>): void {
+function emitNext(g: Gen, ctx: Ctx, action: Action): void {
   const { variables } = g.model.module;
   const missing = variables.filter((v) => !ctx.assigned.has(v.index));
   if (missing.length > 0) {
@@ -294,17 +277,10 @@ function emitNext(g: Gen, ctx: Ctx, action: Pick<ActionInstance, 'name' | 'loc'>
     return;
   }
   const written = variables.filter((v) => ctx.assigned.get(v.index) === 'T');
-  const key = `emit/${written.map((v) => v.index).join(' ')}`;
-  let name = g.functions.get(key);
-  if (name === undefined) {
-    name = g.name('emit');
-    g.functions.set(key, name);
-    const list = g.ref(
-      'K',
-      Int32Array.from(written, (v) => v.index),
-    );
-    g.link.globals.line(`function ${name}() { ${listed(g, written)} W.emit(${list}); }`);
-  }
+  const indexes = Int32Array.from(written, (v) => v.index);
+  const name = g.declareOnce(`emit/${indexes}`, 'emit', (f) =>
+    g.link.globals.line(`function ${f}() { ${listed(g, written)} W.emit(${g.ref('K', indexes)}); }`),
+  );
   ctx.block.out.line(`${name}();`);
 }
 
@@ -319,31 +295,19 @@ function initCode(g: Gen): void {
     });
     compiler.compile(init.x, ctx);
   }
-  g.link.globals.line('function init() {\nZ.sink.action = -1;');
-  g.link.globals.parts.push(ctx.block.out);
-  g.link.globals.line('}');
+  g.link.globals.enclose('function init() {\nZ.sink.action = -1;', ctx);
 }
 
 function nextCode(g: Gen, guards: GuardTable | undefined, isWanted: ProgramOptions['isWanted'] = () => true): readonly ActionInstance[] {
   const { next } = g.model;
-  if (next === undefined) {
-    g.link.globals.line('function run() {}');
-    return [];
-  }
-  const instances = splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env)).filter(isWanted);
-  const groups: ActionInstance[][] = [];
-  const byText = new Map<X, ActionInstance[][]>();
+  const instances = next === undefined ? [] : splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env)).filter(isWanted);
+  const groups = new Map<string, ActionInstance[]>();
   for (const inst of instances) {
-    const alike = byText.get(inst.x) ?? [];
-    const group = alike.find(([first]) => first !== undefined && sameSyms(first, inst)) ?? [];
-    if (group.length === 0) {
-      groups.push(group);
-      byText.set(inst.x, [...alike, group]);
-    }
-    group.push(inst);
+    const key = `${g.ordinal(inst.x)} ${inst.bindings.map(({ sym }) => g.ordinal(sym))}`;
+    getOrCompute(groups, key, () => []).push(inst);
   }
   const callOf = new Map<ActionInstance, string>();
-  for (const group of groups) {
+  for (const group of groups.values()) {
     const name = actionFunction(g, group, guards);
     group.forEach((inst, i) => callOf.set(inst, `${name}(${[i, ...inst.bindings.map((b) => b.value)].join(', ')});`));
   }
@@ -358,14 +322,9 @@ function isCached(g: Gen, action: X, guards: GuardTable | undefined): boolean {
   return g.cache !== undefined && (guards === undefined || guards.counted === 'outcomes') && !g.analysis.shows(action);
 }
 
-function sameSyms(a: ActionInstance, b: ActionInstance): boolean {
-  return a.bindings.length === b.bindings.length && a.bindings.every((p, i) => p.sym === b.bindings[i]?.sym);
-}
-
 /** Emits one function for all instances of an action. It takes the instance's number and the constants that differ between instances. */
 function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardTable | undefined): string {
   const inst = nth(group, 0);
-  const name = g.name('A');
   const number = g.name('a');
   const params = inst.bindings.map(() => g.name('p'));
   let ctx: Ctx = { ...g.root('S', false), unrecorded: !isCached(g, inst.x, guards) };
@@ -376,20 +335,24 @@ function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardT
     const lazy = values.some((value) => g.heap.kind(value) >= K_LAZY);
     ctx = g.bind(ctx, b.sym, { js, rep: 'id', lazy, instance: { js: number, values, positions: new Map(), head } });
   });
-  const counters = guards?.action(inst.name, inst.root);
-  const emit = (at: Ctx): void =>
-    counters === undefined ? emitNext(g, at, inst) : counters.step(at.block.out, () => emitNext(g, at, inst));
-  new ActionCompiler(g, false, emit, { counters, steps: true }).compile(inst.x, ctx);
-  g.link.globals.enclose(`function ${name}(${[number, ...params].join(', ')}) {`, ctx);
-  return name;
+  return stepFunction(g, inst, [number, ...params], ctx, guards);
+}
+
+/** Writes a function that generates the successors of the current state by an action. @returns its name */
+function stepFunction(g: Gen, action: Action, names: readonly string[], ctx: Ctx, guards: GuardTable | undefined): string {
+  const counters = guards?.action(action.name, action.root);
+  new ActionCompiler(g, false, (at) => emitNext(g, counters?.step(at) ?? at, action), { counters, steps: true }).compile(action.x, ctx);
+  return declare(g, 'A', { ctx, names }, '');
+}
+
+/** Writes a function for the value of an expression in a complete state or step. @returns its name */
+function stateFunction(g: Gen, x: X, mode: Mode, form: 'bool' | 'id' | 'part', params: readonly ParamSym[] = []): string {
+  const head = withParameters(g, params, g.root(mode, true));
+  return declare(g, 'value', head, g[form](x, head.ctx));
 }
 
 function predicate(g: Gen, x: X, mode: Mode): string {
-  const name = g.name('pred');
-  const ctx = { ...g.root(mode, true), unrecorded: true };
-  const js = g.bool(x, ctx);
-  g.link.globals.enclose(`function ${name}() {`, ctx, `return ${js};\n}`);
-  return name;
+  return stateFunction(g, x, mode, 'bool');
 }
 
 /** Compiles a predicate on the buffers of a program that is already linked. */
@@ -407,32 +370,25 @@ function laterPredicate(outer: Gen, x: X, mode: Mode, isOptimized: boolean): () 
  * the first of them only. (`x' >= x` reads little, and most steps change something else.)
  * @returns JavaScript: the name of the predicate, and the condition under which it has to be evaluated.
  */
-function stepwise(g: Gen, pred: string, { action, sub }: Model['impliedActions'][number]): { holds: string; matters: string } {
+function stepwise(g: Gen, boxed: X, { action, sub }: Model['impliedActions'][number]): { js: string; matters: string } {
+  const pred = predicate(g, boxed, 'S');
   const name = g.name('act');
   const changed = anyChanged(g, sub);
   // An action with visible effects is evaluated as often as in TLC.
-  if (g.analysis.shows(action)) return { holds: pred, matters: 'true' };
+  if (g.analysis.shows(action)) return { js: pred, matters: 'true' };
   const read = g.analysis.variables(action);
   const covered = g.analysis.variables(sub).every((v) => read.includes(v));
   if (covered || g.analysis.dependsOnRun(action)) {
     g.link.globals.line(`function ${name}() { return !(${changed}) || ${pred}(); }`);
-    return { holds: name, matters: `(${changed})` };
+    return { js: name, matters: `(${changed})` };
   }
   const still = g.name('still');
   const matters = `(${changed}) && (${anyChanged(g, action)} || !${still}())`;
   g.link.globals.line(
-    `let ${still}e = -1, ${still}v = false;\nfunction ${still}() { if (${still}e !== Z.es) { ${still}v = ${predicate(g, action, 'S')}(); ${still}e = Z.es; } return ${still}v; }`,
+    `let ${still}e = -1, ${still}v = false;\nfunction ${still}() { if (${still}e !== Z.currentVersion) { ${still}v = ${predicate(g, action, 'S')}(); ${still}e = Z.currentVersion; } return ${still}v; }`,
   );
   g.link.globals.line(`function ${name}() { return !(${matters}) || ${pred}(); }`);
-  return { holds: name, matters: `(${matters})` };
-}
-
-function valueFunction(g: Gen, x: X, mode: Mode): string {
-  const name = g.name('val');
-  const ctx = { ...g.root(mode, true), unrecorded: true };
-  const js = g.id(x, ctx);
-  g.link.globals.enclose(`function ${name}() {`, ctx, `return ${js};\n}`);
-  return name;
+  return { js: name, matters: `(${matters})` };
 }
 
 // Definitions that are compiled as functions, so that other code can call them with run-time arguments.
@@ -446,8 +402,6 @@ interface Calls {
   readonly next: readonly string[];
 }
 
-const NONE: Calls = { actions: [], values: [], next: [] };
-
 /** The definition of this name. @throws TlaError `usage` where there is none */
 function definitionOf(model: Model, name: string): OpSym {
   const op = model.module.lookup(name);
@@ -455,41 +409,27 @@ function definitionOf(model: Model, name: string): OpSym {
   throw new TlaError('usage', `Module ${model.module.name} has no definition ${name}`);
 }
 
-/** The context of a definition's body, with its parameters bound to JavaScript parameters. */
-function within(g: Gen, op: OpSym, root: Ctx): { readonly ctx: Ctx; readonly params: readonly string[] } {
-  const params = op.params.map(() => g.name('p'));
-  const ctx = op.params.reduce((at, sym, i) => g.bind(at, sym, { js: params[i] ?? '', rep: 'id' }), root);
-  return { ctx, params };
+/** Binds parameters to those of a JavaScript function that is called from outside. */
+function withParameters(g: Gen, params: readonly ParamSym[], root: Ctx): { readonly ctx: Ctx; readonly names: readonly string[] } {
+  const names = params.map(() => g.name('p'));
+  return { names, ctx: params.reduce<Ctx>((at, sym, i) => g.bind(at, sym, id(nth(names, i))), { ...root, unrecorded: true }) };
 }
 
-/** Writes a function that generates the successors of the current state by an action. @returns its name */
 function actionCall(g: Gen, name: string, guards: GuardTable | undefined): string {
   const op = definitionOf(g.model, name);
-  const emit = (at: Ctx): void => emitNext(g, at, { name, loc: bodyOf(op).loc });
-  const { ctx, params } = within(g, op, { ...g.root('S', false), unrecorded: true });
-  const js = g.name('call');
-  const counters = guards?.action(name, bodyOf(op));
-  const step = (at: Ctx): void => (counters === undefined ? emit(at) : counters.step(at.block.out, () => emit(at)));
-  new ActionCompiler(g, false, step, { steps: true, counters }).compile(bodyOf(op), ctx);
-  g.link.globals.line(`function ${js}(${params.join(', ')}) {\nZ.sink.action = -1;`);
-  g.link.globals.parts.push(ctx.block.out);
-  g.link.globals.line('}');
-  return js;
+  const x = bodyOf(op);
+  const { ctx, names } = withParameters(g, op.params, g.root('S', false));
+  ctx.block.out.line('Z.sink.action = -1;');
+  return stepFunction(g, { name, x, root: x, loc: x.loc }, names, ctx, guards);
 }
 
-/** Writes a function for the value of a definition in a state. @returns its name */
 function valueCall(g: Gen, name: string, mode: Mode): string {
   const op = definitionOf(g.model, name);
-  const { ctx, params } = within(g, op, { ...g.root(mode, true), unrecorded: true });
-  const js = g.name('call');
-  const value = g.part(bodyOf(op), ctx);
-  g.link.globals.enclose(`function ${js}(${params.join(', ')}) {`, ctx, `return ${value};\n}`);
-  return js;
+  return stateFunction(g, bodyOf(op), mode, 'part', op.params);
 }
 
 /** Emits the callable definitions. @returns each definition's JavaScript name @throws TlaError `usage` for an unknown definition */
-function calledFrom(g: Gen, calls: Calls | undefined, guards: GuardTable | undefined): ReadonlyMap<string, string> {
-  const { actions, values, next } = calls ?? NONE;
+function calledFrom(g: Gen, { actions, values, next }: Calls, guards: GuardTable | undefined): ReadonlyMap<string, string> {
   return new Map([
     ...actions.map((name) => [name, actionCall(g, name, guards)] as const),
     ...values.map((name) => [name, valueCall(g, name, 'S')] as const),

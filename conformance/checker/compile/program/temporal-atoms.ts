@@ -4,11 +4,13 @@
  */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import type { X, XOf } from '../../semantics/ir.ts';
 import type { Bound, Scope } from '../../semantics/unfolding.ts';
 import { K_LAZY } from '../../values/heap.ts';
 import { compileEnabled, genOwnEnabled, refusal } from '../actions/enabled.ts';
 import type { ActionInstance } from '../actions/split.ts';
+import { changedOf, prim, unchangedOf } from '../analysis/forms.ts';
 import { anyChanged } from '../generator/arguments.ts';
 import { type Code, type Ctx, NO_CACHES } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -130,14 +132,13 @@ export class AtomCompiler {
     if (derived !== undefined) return derived;
     const compile = (ctx: Ctx): string => {
       // The subscript is tested first, because that is cheap and often decides.
-      const same: X = { k: 'prim', op: 'UNCHANGED', args: [x.sub], loc: x.loc };
-      const changed: X = { k: 'prim', op: '~', args: [same], loc: x.loc };
       if (this.isExact) {
         ctx.block.out.line(`if (!(${anyChanged(g, x.sub, ctx.env)})) return ${isBox};`);
         // Without a refinement mapping, evaluating the action is faster than looking up two states in a cache.
         if (variablesOfSubscript(g, x.sub, ctx) !== undefined) return g.bool(x.action, { ...ctx, cached: NO_CACHES });
       }
-      return g.bool({ k: 'prim', op: isBox ? '\\/' : '/\\', args: [isBox ? same : changed, x.action], loc: x.loc }, ctx);
+      const subscript = isBox ? unchangedOf(x.sub, x.loc) : changedOf(x.sub, x.loc);
+      return g.bool(prim(isBox ? '\\/' : '/\\', [subscript, x.action], x.loc), ctx);
     };
     return this.test(x.k, scope, { xs: [x.action, x.sub], compile }, () => ({ kind: 'step', ofStutter: isBox, guard }));
   }
@@ -174,8 +175,7 @@ export class AtomCompiler {
 
   /** Numbers an atom. The automata, and so the counterexamples, depend on which atoms have the same number. */
   private atom(x: X, scope: Scope, what: string, test: () => number): number {
-    const entries = this.atoms.get(x) ?? [];
-    this.atoms.set(x, entries);
+    const entries = getOrCompute(this.atoms, x, () => []);
     const found = entries.find((e) => e.what === what && isSameScope(e.scope, scope));
     if (found !== undefined) return found.atom;
     const atom = this.testOf.push(test()) - 1;
@@ -188,14 +188,11 @@ export class AtomCompiler {
     const { shape, bound } = use ?? { shape: this.g.name('alone'), bound: [] };
     const form = `${what} ${shape}`;
     const key = `${form} ${bound.map(({ value }) => value).join()}`;
-    const known = this.testByKey.get(key);
-    if (known !== undefined) return known;
-    const traits = traitsOf();
-    const shared = this.shared.get(form) ?? { name: this.g.name('atom'), scope, bound: [], body };
-    this.shared.set(form, shared);
-    const test = this.tests.push({ traits, shared, index: shared.bound.push(bound) - 1 }) - 1;
-    this.testByKey.set(key, test);
-    return test;
+    return getOrCompute(this.testByKey, key, () => {
+      const traits = traitsOf();
+      const shared = getOrCompute(this.shared, form, () => ({ name: this.g.name('atom'), scope, bound: [], body }));
+      return this.tests.push({ traits, shared, index: shared.bound.push(bound) - 1 }) - 1;
+    });
   }
 
   private write({ name, scope, bound, body }: Shared): string {

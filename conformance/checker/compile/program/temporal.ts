@@ -2,11 +2,13 @@
  * Converts temporal formulas to negation normal form, over atoms that test a state or a step. Quantifiers over constant sets, definitions and fairness
  * conditions are expanded.
  */
+
 import { type Loc, TlaError } from '../../common/errors.ts';
 import type { X, XOf } from '../../semantics/ir.ts';
 import { entered, levelIn, type Scope } from '../../semantics/unfolding.ts';
 import { FALSE, TRUE } from '../../values/heap.ts';
-import { type ActionInstance, boundTo, separate } from '../actions/split.ts';
+import { elementsOf } from '../../values/sets.ts';
+import { type ActionInstance, boundTo } from '../actions/split.ts';
 import type { Gen } from '../generator/gen.ts';
 import { AtomCompiler, type Atoms } from './temporal-atoms.ts';
 import { constantIn } from './temporal-scope.ts';
@@ -144,9 +146,8 @@ export class TemporalCompiler {
 
   private quantifier(x: XOf<'quant'>, negated: boolean, scope: Scope): Formula {
     const parts: Formula[] = [];
-    const bounds = x.bounds.flatMap(separate);
     const go = (i: number, at: Scope): void => {
-      const bound = bounds[i];
+      const bound = x.bounds[i];
       if (bound === undefined) {
         parts.push(this.formula(x.body, negated, at));
         if (parts.length > MAX_PARTS) throw this.refused(x.loc);
@@ -171,8 +172,7 @@ export class TemporalCompiler {
     const value = constantIn(g, x, scope);
     if (value === undefined || !g.heap.isEnumerable(value))
       throw new TlaError('unsupported', 'A temporal formula can be quantified over constant, finite sets only', x.loc, 'temporal formula');
-    const set = g.heap.norm(value);
-    return Array.from({ length: g.heap.size(set) }, (_, i) => g.heap.elem(set, i));
+    return elementsOf(g.heap, g.heap.norm(value));
   }
 
   /**

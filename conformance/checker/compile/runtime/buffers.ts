@@ -4,11 +4,12 @@
  */
 import { nth, objectAt } from '../../common/cast.ts';
 import { FALSE, Heap, NONE, TRUE } from '../../values/heap.ts';
+import { withRoom } from '../../values/storage.ts';
 import type { Layout } from './layout.ts';
-import { KEPT, Reads, Source } from './reads.ts';
-import { Segment } from './segment.ts';
+import { KEPT, nonZeroBit, Reads, Source } from './reads.ts';
+import { type Elements, Segment } from './segment.ts';
 
-/** Receives generated states. While its methods run, the next state is in the program's T buffers. */
+/** Receives generated states. While its methods run, the next state is in the program's buffers. */
 export interface Sink {
   /** Index of the action instance that is being evaluated; -1 for initial states. Set by the program. */
   action: number;
@@ -48,8 +49,8 @@ class HashedSlots {
   readonly slots: Int32Array;
   /** Two words for each slot. */
   readonly terms: Int32Array;
-  a = 0;
-  b = 0;
+  sumA = 0;
+  sumB = 0;
   private readonly heap: Heap;
 
   constructor(heap: Heap, slots: Int32Array) {
@@ -69,8 +70,7 @@ class HashedSlots {
       // This loop has no branch on the values, because the processor could not predict it.
       let bits = 0;
       for (let k = first, end = Math.min(first + 32, n); k < end; k++) {
-        const x = (row[offset + k] as number) ^ (slots[k] as number);
-        bits |= ((x | (~x + 1)) >>> 31) << k;
+        bits |= nonZeroBit((row[offset + k] as number) ^ (slots[k] as number)) << k;
       }
       differed |= bits;
       while (bits !== 0) {
@@ -86,19 +86,21 @@ class HashedSlots {
     const { terms, heap } = this;
     const a = mixA(heap.hashOfA(value), k);
     const b = mixB(heap.hashOfB(value), k);
-    this.a = (this.a + a - (terms[2 * k] as number)) | 0;
-    this.b = (this.b + b - (terms[2 * k + 1] as number)) | 0;
+    this.sumA = (this.sumA + a - (terms[2 * k] as number)) | 0;
+    this.sumB = (this.sumB + b - (terms[2 * k + 1] as number)) | 0;
     terms[2 * k] = a;
     terms[2 * k + 1] = b;
     this.slots[k] = value;
   }
 }
 
+let lastRow: Int32Array = new Int32Array(0);
+
 const NOBODY: Sink = { action: -1, steps: false, offer: () => false, take: () => {} };
 
 export class Buffers {
-  readonly S: Int32Array;
-  readonly T: Int32Array;
+  readonly currentSlots: Int32Array;
+  readonly nextSlots: Int32Array;
   /** In the order of `Layout.sets`. */
   readonly segments: readonly Segment[];
   /** 1 for each variable that the step changed. */
@@ -110,8 +112,8 @@ export class Buffers {
   /** Whether the next state was given without a step. All variables count as changed then. */
   isGiven = true;
   /** Version counters of the current and the next state. Generated code uses them to detect stale cached values. */
-  es = 1;
-  et = 0;
+  currentVersion = 1;
+  nextVersion = 0;
   /** A bit for each slot in which the current state differs from the one before, modulo 32. */
   slotsDiffered = -1;
   /** The same for the keys of segments. */
@@ -130,17 +132,17 @@ export class Buffers {
   private readonly segmentOf: Int32Array;
   private readonly sameRanges: Source;
   /** The fingerprint of the current state. */
-  private a = 0;
-  private b = 0;
+  private fingerprintA = 0;
+  private fingerprintB = 0;
 
   constructor(heap: Heap, layout: Layout) {
     const { slots, shapes, sets, base } = layout;
     this.heap = heap;
     this.layout = layout;
     this.reads = new Reads(slots, Heap.thresholdsOf(heap).cachedReads);
-    this.S = this.reads.words.subarray(0, slots);
-    this.T = this.reads.words.subarray(slots);
-    this.current = new HashedSlots(heap, this.S);
+    this.currentSlots = this.reads.words.subarray(0, slots);
+    this.nextSlots = this.reads.words.subarray(slots);
+    this.current = new HashedSlots(heap, this.currentSlots);
     this.given = new HashedSlots(heap, new Int32Array(slots));
     this.segments = shapes.flatMap((shape, v) => (shape.k === 'set' ? [new Segment(heap, this.reads, v, shape.pairs === true)] : []));
     this.changed = new Uint8Array(shapes.length).fill(1);
@@ -162,12 +164,12 @@ export class Buffers {
   /** Makes the row at `offset` the current state. @returns the row's length */
   load(rows: Int32Array, offset: number, fpA: number, fpB: number): number {
     const { segments } = this;
-    this.es += 1;
-    this.a = fpA;
-    this.b = fpB;
+    this.currentVersion += 1;
+    this.fingerprintA = fpA;
+    this.fingerprintB = fpB;
     this.slotsDiffered = this.current.copy(rows, offset);
     this.keysDiffered = 0;
-    let at = offset + this.S.length;
+    let at = offset + this.currentSlots.length;
     for (let i = 0; i < segments.length; i++) {
       const segment = objectAt(segments, i);
       at = segment.load(rows, at);
@@ -179,8 +181,8 @@ export class Buffers {
   /** The length of the row of the current state (S) or the next one (T). */
   length(buffer: 'S' | 'T'): number {
     const { segments } = this;
-    let n = this.S.length;
-    for (let i = 0; i < segments.length; i++) n += 1 + (buffer === 'S' ? objectAt(segments, i).sn : objectAt(segments, i).list());
+    let n = this.currentSlots.length;
+    for (let i = 0; i < segments.length; i++) n += 1 + objectAt(segments, i).elements(buffer === 'T').count;
     return n;
   }
 
@@ -188,32 +190,37 @@ export class Buffers {
   store(buffer: 'S' | 'T', rows: Int32Array, offset: number): number {
     const { segments } = this;
     this.reads.giveUp();
-    rows.set(buffer === 'S' ? this.S : this.T, offset);
-    let at = offset + this.S.length;
+    rows.set(buffer === 'S' ? this.currentSlots : this.nextSlots, offset);
+    let at = offset + this.currentSlots.length;
     for (let i = 0; i < segments.length; i++) {
-      const segment = objectAt(segments, i);
-      const n = buffer === 'S' ? segment.sn : segment.list();
-      const elements = buffer === 'S' ? segment.s : segment.t;
-      rows[at++] = n;
-      for (let k = 0; k < n; k++) rows[at++] = elements[k] as number;
+      const { items, count } = objectAt(segments, i).elements(buffer === 'T');
+      rows[at++] = count;
+      for (let k = 0; k < count; k++) rows[at++] = items[k] as number;
     }
     return at - offset;
+  }
+
+  /** The row of a state, for `load`. It is valid until the next call on any buffers. */
+  row(buffer: 'S' | 'T'): Int32Array {
+    lastRow = withRoom(lastRow, this.length(buffer));
+    this.store(buffer, lastRow, 0);
+    return lastRow;
   }
 
   // ---- fingerprints -----------------------------------------------------------------------------------------------------
 
   /** Recomputes the fingerprint of the current state, in case `load` was given a different one. */
   rehash(): void {
-    this.hashA = this.current.a;
-    this.hashB = this.current.b;
-    for (const segment of this.segments) this.addTerms(segment, segment.s, segment.sn);
-    this.a = this.hashA;
-    this.b = this.hashB;
+    this.hashA = this.current.sumA;
+    this.hashB = this.current.sumB;
+    for (const segment of this.segments) this.addTerms(segment, segment.current);
+    this.fingerprintA = this.hashA;
+    this.fingerprintB = this.hashB;
   }
 
   /** Declares that the next state was written without a step. */
   give(): void {
-    this.et += 1;
+    this.nextVersion += 1;
     if (!this.isGiven) this.changed.fill(1);
     this.isGiven = true;
   }
@@ -221,17 +228,14 @@ export class Buffers {
   /** Like `give`, and computes the fingerprint. */
   hash(): void {
     this.give();
-    this.given.copy(this.T, 0);
-    this.hashA = this.given.a;
-    this.hashB = this.given.b;
-    for (const segment of this.segments) {
-      const n = segment.list();
-      this.addTerms(segment, segment.t, n);
-    }
+    this.given.copy(this.nextSlots, 0);
+    this.hashA = this.given.sumA;
+    this.hashB = this.given.sumB;
+    for (const segment of this.segments) this.addTerms(segment, segment.list());
   }
 
-  private addTerms({ variable }: Segment, elements: Int32Array, n: number): void {
-    for (let i = 0; i < n; i++) this.addTerm(elements[i] as number, this.S.length + variable);
+  private addTerms({ variable }: Segment, { items, count }: Elements): void {
+    for (let i = 0; i < count; i++) this.addTerm(items[i] as number, this.currentSlots.length + variable);
   }
 
   private addTerm(value: number, slot: number): void {
@@ -243,9 +247,9 @@ export class Buffers {
 
   /** Copies slots to the next state. A recorded step does not read them, so that it also fits states with other values there. */
   keep(offset: number, size: number): void {
-    const { S, T } = this;
-    if (this.reads.isBuilding) T.fill(KEPT, offset, offset + size);
-    else for (let k = offset; k < offset + size; k++) T[k] = S[k] as number;
+    const { currentSlots, nextSlots } = this;
+    if (this.reads.isBuilding) nextSlots.fill(KEPT, offset, offset + size);
+    else for (let k = offset; k < offset + size; k++) nextSlots[k] = currentSlots[k] as number;
   }
 
   /** Declares that slots of the current state are about to be read. @returns `offset` */
@@ -272,12 +276,12 @@ export class Buffers {
 
   /** Whether the two states agree in these slots. A recording notes only that, and not their values. */
   isUnchanged(offset: number, size: number): boolean {
-    const { S, T, reads } = this;
+    const { currentSlots, nextSlots, reads } = this;
     if (size === 0) return true;
-    if (reads.isOn && !reads.isBuilding) return reads.ask(this.sameRanges, size * S.length + offset) === TRUE;
+    if (reads.isOn && !reads.isBuilding) return reads.ask(this.sameRanges, size * currentSlots.length + offset) === TRUE;
     for (let k = offset; k < offset + size; k++) {
-      if (reads.isOn && T[k] === KEPT) continue;
-      if ((reads.isOn ? reads.current(k) : S[k]) !== T[k]) return false;
+      if (reads.isOn && nextSlots[k] === KEPT) continue;
+      if ((reads.isOn ? reads.current(k) : currentSlots[k]) !== nextSlots[k]) return false;
     }
     return true;
   }
@@ -286,7 +290,7 @@ export class Buffers {
 
   /** Encodes the step that an action has built by assigning these variables. @returns the end offset */
   describe(variables: Int32Array, step: Int32Array, start: number): number {
-    const { S, T, segmentOf, starts } = this;
+    const { currentSlots, nextSlots, segmentOf, starts } = this;
     const { isBuilding } = this.reads;
     let at = start + HEAD;
     this.hashA = 0;
@@ -294,8 +298,8 @@ export class Buffers {
     for (let i = 0; i < variables.length; i++) {
       const v = variables[i] as number;
       for (let k = starts[v] as number, end = starts[v + 1] as number; k < end; k++) {
-        const value = T[k] as number;
-        if (value === (isBuilding ? KEPT : S[k])) continue;
+        const value = nextSlots[k] as number;
+        if (value === (isBuilding ? KEPT : currentSlots[k])) continue;
         step[at++] = k;
         step[at++] = value;
         this.addTerm(value, k);
@@ -316,16 +320,13 @@ export class Buffers {
     const segment = objectAt(this.segments, n);
     const { whole, changes } = segment;
     let at = start;
-    if (whole !== NONE) {
-      const size = segment.list();
-      this.addTerms(segment, segment.t, size);
-    }
+    if (whole !== NONE) this.addTerms(segment, segment.list());
     for (let c = 0; c < (whole === NONE ? segment.changed : 1); c += 2) {
       const element = whole === NONE ? (changes[c + 1] as number) : whole;
       step[at++] = n;
       step[at++] = whole === NONE ? (changes[c] as number) : NONE;
       step[at++] = element;
-      if (whole === NONE && element !== NONE) this.addTerm(element, this.S.length + segment.variable);
+      if (whole === NONE && element !== NONE) this.addTerm(element, this.currentSlots.length + segment.variable);
     }
     return at;
   }
@@ -336,8 +337,8 @@ export class Buffers {
     const { terms } = this.current;
     const slotsEnd = start + (step[start + 1] as number);
     const end = start + (step[start] as number);
-    let a = (this.a + (step[start + 2] as number)) | 0;
-    let b = (this.b + (step[start + 3] as number)) | 0;
+    let a = (this.fingerprintA + (step[start + 2] as number)) | 0;
+    let b = (this.fingerprintB + (step[start + 3] as number)) | 0;
     for (let at = start + HEAD; at < slotsEnd; at += 2) {
       const k = 2 * (step[at] as number);
       a = (a - (terms[k] as number)) | 0;
@@ -362,22 +363,22 @@ export class Buffers {
       const segment = objectAt(this.segments, step[at] as number);
       const key = step[at + 1] as number;
       const old = key === NONE ? NONE : segment.element(key);
-      if (key === NONE) this.addTerms(segment, segment.s, segment.sn);
-      else if (old !== NONE) this.addTerm(old, this.S.length + segment.variable);
+      if (key === NONE) this.addTerms(segment, segment.current);
+      else if (old !== NONE) this.addTerm(old, this.currentSlots.length + segment.variable);
     }
   }
 
   private build(step: Int32Array, from: number, slotsEnd: number, end: number): void {
-    const { S, T, changed, segments, variableOf } = this;
-    this.et += 1;
+    const { currentSlots, nextSlots, changed, segments, variableOf } = this;
+    this.nextVersion += 1;
     this.isGiven = false;
     for (let v = 0; v < changed.length; v++) changed[v] = 0;
-    T.set(S);
+    nextSlots.set(currentSlots);
     for (let at = from; at < slotsEnd; at += 2) {
       const k = step[at] as number;
       const value = step[at + 1] as number;
-      if (value !== S[k]) changed[variableOf[k] as number] = 1;
-      T[k] = value;
+      if (value !== currentSlots[k]) changed[variableOf[k] as number] = 1;
+      nextSlots[k] = value;
     }
     for (let i = 0; i < segments.length; i++) objectAt(segments, i).keep();
     for (let at = slotsEnd; at < end; at += 3) {

@@ -10,7 +10,7 @@ export class CallCache {
   private readonly words: Int32Array;
   private readonly used: Uint8Array = new Uint8Array(ENTRIES);
   private readonly args: Int32Array;
-  private n = 0;
+  private pushed = 0;
 
   /** @param arity the number of arguments, at least one */
   constructor(arity: number) {
@@ -21,7 +21,7 @@ export class CallCache {
 
   /** Adds an argument of the call for the next `find` or `keep`. */
   push(id: number): void {
-    this.args[this.n++] = id;
+    this.args[this.pushed++] = id;
   }
 
   /** The cached result of the call, or -2 if there is none. */
@@ -45,7 +45,7 @@ export class CallCache {
   private entry(): number {
     let h = 0;
     for (let i = 0; i < this.args.length; i++) h = Math.imul(h ^ (this.args[i] as number), 0x9e3779b1);
-    this.n = 0;
+    this.pushed = 0;
     return (h ^ (h >>> 15)) & (ENTRIES - 1);
   }
 }

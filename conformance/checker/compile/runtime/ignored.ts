@@ -1,5 +1,6 @@
 /** Which loops over a segment ignore which messages, whatever the state is. Most loops take only one type of message for one receiver. */
 import { withRoom } from '../../values/storage.ts';
+import { DenseIds } from './numbering.ts';
 import type { Segment } from './segment.ts';
 
 /** A message has this many words, with a bit for each loop. Later loops get no bit. */
@@ -7,10 +8,9 @@ export const WORDS = 16;
 
 export class Ignored {
   readonly segment: Segment;
-  /** The row of `bits` for each message, by its id. Row 0 is for unknown messages, and stays empty. */
-  private rowOf: Int32Array = new Int32Array(0);
+  /** The row of `bits` for each message. Row 0 is for unknown messages, and stays empty. */
+  private messages: DenseIds = new DenseIds();
   private bits: Int32Array = new Int32Array(WORDS);
-  private messages = 0;
   loops = 0;
   private state = -1;
   /** The rows of the current messages, and the loops that ignore all of them. */
@@ -29,9 +29,8 @@ export class Ignored {
   }
 
   clear(): void {
-    this.rowOf.fill(0);
     this.bits.fill(0);
-    this.messages = 0;
+    this.messages = new DenseIds();
     this.loops = 0;
     this.all.fill(0);
     this.state = -1;
@@ -40,7 +39,7 @@ export class Ignored {
   /** After `read`: a bit for each of the 32 messages from position `first` on that a loop does not ignore. */
   wanted(loop: number, first: number): number {
     const { bits, rows } = this;
-    const end = Math.min(first + 32, this.segment.sn);
+    const end = Math.min(first + 32, this.segment.current.count);
     if (loop < 0) return (-1 >>> (32 - (end - first))) | 0;
     const word = loop >> 5;
     if ((((this.all[word] as number) >> loop) & 1) !== 0) return 0;
@@ -50,11 +49,9 @@ export class Ignored {
   }
 
   ignore(loop: number, position: number): void {
-    const id = this.segment.s[position] as number;
+    const id = this.segment.current.items[position] as number;
     if (loop < 0 || (id & 1) !== 0) return;
-    this.rowOf = withRoom(this.rowOf, id >> 1);
-    if (this.rowOf[id >> 1] === 0) this.rowOf[id >> 1] = ++this.messages * WORDS;
-    const at = (this.rowOf[id >> 1] as number) + (loop >> 5);
+    const at = this.messages.of(id) * WORDS + (loop >> 5);
     this.bits = withRoom(this.bits, at + WORDS);
     this.bits[at] = (this.bits[at] as number) | (1 << loop);
   }
@@ -65,17 +62,14 @@ export class Ignored {
   }
 
   private update(state: number): void {
-    const { s, sn } = this.segment;
+    const { items, count } = this.segment.current;
     this.state = state;
-    this.rows = withRoom(this.rows, sn);
-    const { rows, rowOf, bits, all } = this;
-    for (let i = 0; i < sn; i++) {
-      const id = s[i] as number;
-      rows[i] = (id & 1) === 0 && id >> 1 < rowOf.length ? (rowOf[id >> 1] as number) : 0;
-    }
+    this.rows = withRoom(this.rows, count);
+    const { rows, messages, bits, all } = this;
+    for (let i = 0; i < count; i++) rows[i] = messages.find(items[i] as number) * WORDS;
     for (let w = 0; 32 * w < this.loops; w++) {
       let ignored = -1;
-      for (let i = 0; i < sn; i++) ignored &= bits[(rows[i] as number) + w] as number;
+      for (let i = 0; i < count; i++) ignored &= bits[(rows[i] as number) + w] as number;
       all[w] = ignored;
     }
   }

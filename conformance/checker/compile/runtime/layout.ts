@@ -5,7 +5,9 @@
  * The layout is learned from a sample of states, and is only a guess: code that meets a value which does not fit
  * raises `LayoutMismatch`, and the run starts again with that variable in one slot.
  */
+
 import { Heap, K_FN, K_REC, K_SEQ, K_SET } from '../../values/heap.ts';
+import { elementsOf } from '../../values/sets.ts';
 
 export type Shape =
   | { readonly k: 'atom'; readonly size: 1 }
@@ -30,6 +32,8 @@ export interface Layout {
   /** Indices of the variables with shape `set`. */
   readonly sets: readonly number[];
 }
+
+const STRUCTURED: readonly number[] = [K_REC, K_SEQ, K_FN, K_SET];
 
 export const ATOM: Shape = { k: 'atom', size: 1 };
 
@@ -102,11 +106,8 @@ function growingSet(heap: Heap, samples: readonly number[]): boolean {
 }
 
 function hasStructuredElements(heap: Heap, sets: readonly number[]): boolean {
-  return sets.some((s) => {
-    for (let i = 0; i < heap.size(s); i++) {
-      const k = heap.kind(heap.elem(s, i));
-      if (k === K_REC || k === K_SEQ || k === K_FN || k === K_SET) return true;
-    }
+  return sets.some((set) => {
+    for (let i = 0; i < heap.size(set); i++) if (STRUCTURED.includes(heap.kind(heap.elem(set, i)))) return true;
     return false;
   });
 }
@@ -115,19 +116,14 @@ function commonShape(heap: Heap, values: readonly number[], depth: number): Shap
   const [first] = values;
   if (first === undefined || depth > 2) return ATOM;
   const kind = heap.kind(first);
+  const column = (i: number): readonly number[] => values.map((v) => heap.fnValue(v, i));
   if (kind === K_REC && values.every((v) => heap.kind(v) === K_REC && heap.domain(v) === heap.domain(first))) {
     const shape = heap.domain(first);
     const fields = heap.shapeFields(shape);
-    const elems = fields.map((_, i) =>
-      commonShape(
-        heap,
-        values.map((v) => heap.fnValue(v, i)),
-        depth + 1,
-      ),
-    );
+    const elems = fields.map((_, i) => commonShape(heap, column(i), depth + 1));
     const [elem] = elems;
     // A function from strings (process names) looks like a record; it may be applied to names that are computed.
-    if (elem !== undefined && elems.every((e) => sameShape(e, elem)))
+    if (elem !== undefined && elems.every((e) => shapeKey(e) === shapeKey(elem)))
       return { k: 'fn', size: fields.length * elem.size, dom: shape, keys: fields, elem };
     return { k: 'rec', size: elems.reduce((n, e) => n + e.size, 0), shape, fields, elems };
   }
@@ -136,18 +132,14 @@ function commonShape(heap: Heap, values: readonly number[], depth: number): Shap
   if (!values.every((v) => heap.kind(v) === kind && heap.fnSize(v) === heap.fnSize(first) && heap.domain(v) === heap.domain(first)))
     return ATOM;
   const dom = heap.domain(first);
-  const n = heap.size(dom);
-  const keys = Array.from({ length: n }, (_, i) => heap.elem(dom, i));
-  const elem = commonShape(
-    heap,
-    values.flatMap((v) => keys.map((_, i) => heap.fnValue(v, i))),
-    depth + 1,
-  );
-  return { k: 'fn', size: n * elem.size, dom, keys, elem };
+  const keys = elementsOf(heap, dom);
+  const images = values.flatMap((v) => keys.map((_, i) => heap.fnValue(v, i)));
+  const elem = commonShape(heap, images, depth + 1);
+  return { k: 'fn', size: keys.length * elem.size, dom, keys, elem };
 }
 
-function sameShape(a: Shape, b: Shape): boolean {
-  if (a.k === 'fn' && b.k === 'fn') return a.dom === b.dom && sameShape(a.elem, b.elem);
-  if (a.k === 'rec' && b.k === 'rec') return a.shape === b.shape && a.elems.every((e, i) => sameShape(e, b.elems[i] ?? ATOM));
-  return a.k === b.k && a.k === 'atom';
+/** Equal for shapes that put a value into the same slots. */
+export function shapeKey(shape: Shape): string {
+  if (shape.k === 'fn') return `fn(${shape.dom},${shapeKey(shape.elem)})`;
+  return shape.k === 'rec' ? `rec(${shape.shape},${shape.elems.map(shapeKey).join(',')})` : shape.k;
 }

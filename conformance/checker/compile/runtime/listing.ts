@@ -1,34 +1,17 @@
 /** Runtime helpers that enumerate lazy sets. Their errors give the location of the expression that is too large. */
 import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
+import { getOrCompute } from '../../common/memo.ts';
 import { Heap, K_FN, K_LAZY, K_REC, K_SET, L_FILTER, L_FUNCTION, L_SUBSET } from '../../values/heap.ts';
-
-export interface Listing {
-  /** `Heap.norm`. */
-  readonly NORM: (id: number, loc: number) => number;
-  /** As `NORM`, for a value that must be a set. */
-  readonly SET: (id: number, loc: number) => number;
-  /** `Heap.settle`. */
-  readonly SETTLE: (id: number, loc: number) => number;
-  /** Fails if a value of a state cannot be enumerated. TLC notices that only when it computes the fingerprint, so the state is still counted. */
-  readonly LISTED: (sink: { passed?(states: number): void }, slots: Int32Array, from: number, n: number) => void;
-}
 
 /** Where each value that cannot be listed became a part of another value. Constants are evaluated by other programs, so this belongs to the heap. */
 const origins = new WeakMap<Heap, Map<number, Loc | undefined>>();
 
-export function listing(heap: Heap, locs: readonly Loc[]): Listing {
-  const places = origins.get(heap) ?? new Map<number, Loc | undefined>();
-  origins.set(heap, places);
-  const list = (id: number, loc: number): number =>
-    withPlace(
-      () => heap.norm(id),
-      () => locs[loc],
-    );
+export function listing(heap: Heap, locs: readonly Loc[]): object {
+  const places = getOrCompute(origins, heap, () => new Map());
+  const at = (loc: Loc | undefined, work: () => number): number => withPlace(work, () => loc);
+  const list = (id: number, loc: number): number => at(locs[loc], () => heap.norm(id));
   const settle = (id: number, loc: number): number => {
-    const settled = withPlace(
-      () => Heap.settle(heap, id),
-      () => locs[loc],
-    );
+    const settled = at(locs[loc], () => Heap.settle(heap, id));
     if (settled === id) places.set(id, locs[loc]);
     return settled;
   };
@@ -38,19 +21,18 @@ export function listing(heap: Heap, locs: readonly Loc[]): Listing {
     throw new TlaError('evaluation', `A set that can be enumerated is expected here, but the value is ${heap.toText(id)}`, locs[loc]);
   };
   return {
-    NORM: (id, loc) => (heap.kind(id) < K_LAZY ? id : list(id, loc)),
-    SET: (id, loc) => (heap.kind(id) === K_SET ? id : listSet(id, loc)),
-    SETTLE: (id, loc) => (heap.kind(id) < K_LAZY ? id : settle(id, loc)),
-    LISTED: (sink, slots, from, n) => {
+    NORM: (id: number, loc: number) => (heap.kind(id) < K_LAZY ? id : list(id, loc)),
+    // As `NORM`, for a value that must be a set.
+    SET: (id: number, loc: number) => (heap.kind(id) === K_SET ? id : listSet(id, loc)),
+    SETTLE: (id: number, loc: number) => (heap.kind(id) < K_LAZY ? id : settle(id, loc)),
+    // Fails if a value of a state cannot be enumerated. TLC notices that only when it computes the fingerprint, so the state is still counted.
+    LISTED: (sink: { passed(states: number): void }, slots: Int32Array, from: number, n: number) => {
       for (let i = from; i < from + n; i++) {
         const id = slots[i] as number;
         if (heap.isSettled(id)) continue;
-        sink.passed?.(1);
+        sink.passed(1);
         const lazy = lazyPart(heap, id);
-        withPlace(
-          () => refuse(heap, lazy),
-          () => places.get(lazy),
-        );
+        at(places.get(lazy), () => refuse(heap, lazy));
       }
     },
   };

@@ -1,3 +1,23 @@
+import { withRoom } from '../../values/storage.ts';
+
+/** Numbers values in the order of their first use, starting from 1, which keeps tables by value small. A small integer gets 0. */
+export class DenseIds {
+  private numbers: Int32Array = new Int32Array(0);
+  private count = 0;
+
+  /** @returns 0 for a value without a number */
+  find(id: number): number {
+    return (id & 1) === 0 && id >> 1 < this.numbers.length ? (this.numbers[id >> 1] as number) : 0;
+  }
+
+  of(id: number): number {
+    if ((id & 1) !== 0) return 0;
+    this.numbers = withRoom(this.numbers, id >> 1);
+    if (this.numbers[id >> 1] === 0) this.numbers[id >> 1] = ++this.count;
+    return this.numbers[id >> 1] as number;
+  }
+}
+
 /** Numbers pairs of integers, starting from 1. A list is numbered by pairing the number of its prefix with its last item. */
 export class Numbering {
   count = 0;

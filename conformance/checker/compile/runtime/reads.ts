@@ -34,6 +34,11 @@ export function keyBit(key: number): number {
   return 1 << (Math.imul(key, 0x9e3779b1) >>> 27);
 }
 
+/** 1 for any integer but 0, computed without a branch. */
+export function nonZeroBit(n: number): number {
+  return (n | (~n + 1)) >>> 31;
+}
+
 export class Reads {
   /** Whether an evaluation is being recorded. */
   isOn = false;

@@ -8,18 +8,32 @@ import { TlaError } from '../../common/errors.ts';
 import { FALSE, Heap, K_SET, NONE, TRUE } from '../../values/heap.ts';
 import { withRoom } from '../../values/storage.ts';
 import { LayoutMismatch } from './layout.ts';
-import { Numbering } from './numbering.ts';
+import { DenseIds, Numbering } from './numbering.ts';
 import { keyBit, type Reads, Source } from './reads.ts';
 
 const ORDER_BITS = 13;
 
+/** The elements of one state, in the order of their keys. */
+export class Elements {
+  items: Int32Array = new Int32Array(32);
+  count = 0;
+  /** The `Segment.ordinal` of each key, if `hasOrdinals`. */
+  ordinals: Int32Array = new Int32Array(0);
+  hasOrdinals = false;
+
+  /** Prepares for other elements. @returns the array for them */
+  reset(count: number): Int32Array {
+    if (count > this.items.length) this.items = new Int32Array(2 * count);
+    this.count = count;
+    this.hasOrdinals = false;
+    return this.items;
+  }
+}
+
 export class Segment {
-  /** The elements of the current state, in the order of their keys. */
-  s: Int32Array = new Int32Array(32);
-  sn = 0;
-  /** The elements of the next state, after `list`. It is `s` itself if nothing changed. */
-  t: Int32Array = this.s;
-  tn = 0;
+  current: Elements = new Elements();
+  /** Valid after `list`. It is `current` itself if nothing changed. */
+  next: Elements = this.current;
   /** The changes that lead to the next state: a key, and its new element or `NONE`. */
   readonly changes: Int32Array;
   changed = 0;
@@ -33,12 +47,15 @@ export class Segment {
   readonly isFunction: boolean;
   private readonly heap: Heap;
   private readonly reads: Reads;
-  private readonly inCurrent: Source = new Source((key) => this.get(key), true);
-  private readonly inNext: Source = new Source((key) => this.getNext(key));
-  private readonly same: Source = new Source(() => (this.isUnchanged() ? TRUE : FALSE));
-  private readonly counts: Source = new Source(() => (this.hasCounts() ? TRUE : FALSE));
-  private readonly sizes: Source = new Source((isNext) => (isNext === 1 ? this.list() : this.sn));
-  private spare: Int32Array = new Int32Array(32);
+  /** The questions about the segment that a cache can record. */
+  private readonly sources: Readonly<Record<'inCurrent' | 'inNext' | 'same' | 'counts' | 'sizes', Source>> = {
+    inCurrent: new Source((key) => this.get(key), true),
+    inNext: new Source((key) => this.getNext(key)),
+    same: new Source(() => (this.isUnchanged() ? TRUE : FALSE)),
+    counts: new Source(() => (this.hasCounts() ? TRUE : FALSE)),
+    sizes: new Source((isNext) => this.elements(isNext === 1).count),
+  };
+  private spare: Elements = new Elements();
   /** Whether `changes` describes the next state. */
   private isRelative = false;
   private isListed = true;
@@ -47,13 +64,7 @@ export class Segment {
   private boxed: number = NONE;
   /** Recent comparisons: two keys, and their order. */
   private orders: Int32Array = new Int32Array(0);
-  private ordinals: Int32Array = new Int32Array(0);
-  private numbered = 0;
-  /** The ordinals of the keys in `s` and in `t`, if they are up to date. */
-  private sOrdinals: Int32Array = new Int32Array(0);
-  private tOrdinals: Int32Array = new Int32Array(0);
-  private hasSOrdinals = false;
-  private hasTOrdinals = false;
+  private readonly keys: DenseIds = new DenseIds();
 
   constructor(heap: Heap, reads: Reads, variable: number, isFunction: boolean) {
     this.heap = heap;
@@ -69,38 +80,39 @@ export class Segment {
     const n = rows[at] as number;
     this.differed = this.reindex(rows, at + 1, n);
     // The next state stays readable.
-    if (this.t === this.s) {
-      this.s = this.spare;
-      this.spare = this.t;
+    if (this.next === this.current) {
+      this.current = this.spare;
+      this.spare = this.next;
     }
-    if (n > this.s.length) this.s = new Int32Array(2 * n);
-    const { s } = this;
-    for (let i = 0; i < n; i++) s[i] = rows[at + 1 + i] as number;
-    this.sn = n;
+    const items = this.current.reset(n);
+    for (let i = 0; i < n; i++) items[i] = rows[at + 1 + i] as number;
     this.isRelative = false;
-    this.hasSOrdinals = false;
     this.boxed = NONE;
     return at + 1 + n;
   }
 
   // ---- reading ----------------------------------------------------------------------------------------------------------
 
+  elements(isNext: boolean): Elements {
+    return isNext ? this.list() : this.current;
+  }
+
   size(): number {
     this.reads.giveUp();
-    return this.sn;
+    return this.current.count;
   }
 
   sizeNext(): number {
     this.reads.giveUp();
-    return this.list();
+    return this.list().count;
   }
 
   cardinality(): number {
-    return this.reads.isOn ? this.reads.ask(this.sizes, 0) : this.sn;
+    return this.reads.isOn ? this.reads.ask(this.sources.sizes, 0) : this.current.count;
   }
 
   cardinalityNext(): number {
-    return this.reads.isOn && !this.reads.isBuilding ? this.reads.ask(this.sizes, 1) : this.sizeNext();
+    return this.reads.isOn && !this.reads.isBuilding ? this.reads.ask(this.sources.sizes, 1) : this.sizeNext();
   }
 
   /** The current element with this key, or `NONE`. */
@@ -110,23 +122,23 @@ export class Segment {
   }
 
   private search(key: number): number {
-    const { s, sn } = this;
-    for (let i = 0; i < sn; i++) if (this.keyOf(s[i] as number) === key) return s[i] as number;
+    const { items, count } = this.current;
+    for (let i = 0; i < count; i++) if (this.keyOf(items[i] as number) === key) return items[i] as number;
     return NONE;
   }
 
   /** The current value at a key, or `NONE`. */
   get(key: number): number {
-    if (this.reads.isOn) return this.reads.ask(this.inCurrent, key);
+    if (this.reads.isOn) return this.reads.ask(this.sources.inCurrent, key);
     const element = this.element(key);
     // A key that cannot be compared with the others is an error.
-    if (element === NONE) this.placeOf(this.s, this.sn, key);
+    if (element === NONE) this.placeOf(this.current.items, this.current.count, key);
     return this.valueOf(element);
   }
 
   getNext(key: number): number {
     const { reads, heap } = this;
-    if (reads.isOn && !reads.isBuilding) return reads.ask(this.inNext, key);
+    if (reads.isOn && !reads.isBuilding) return reads.ask(this.sources.inNext, key);
     if (this.isRelative) {
       const at = this.changeOf(key);
       if (at < this.changed) return this.valueOf(this.changes[at + 1] as number);
@@ -157,21 +169,21 @@ export class Segment {
 
   isUnchanged(): boolean {
     const { reads, changes } = this;
-    if (reads.isOn && !reads.isBuilding) return reads.ask(this.same, 0) === TRUE;
+    if (reads.isOn && !reads.isBuilding) return reads.ask(this.sources.same, 0) === TRUE;
     if (this.isRelative) {
       for (let at = 0; at < this.changed; at += 2)
         if (this.get(changes[at] as number) !== this.valueOf(changes[at + 1] as number)) return false;
       return true;
     }
     const n = this.sizeNext();
-    for (let i = 0; i < n; i++) if (this.s[i] !== this.t[i]) return false;
-    return n === this.sn;
+    for (let i = 0; i < n; i++) if (this.current.items[i] !== this.next.items[i]) return false;
+    return n === this.current.count;
   }
 
   /** The current value as a whole. */
   value(): number {
     const n = this.size();
-    if (this.boxed === NONE) this.boxed = this.box(this.s, n);
+    if (this.boxed === NONE) this.boxed = this.box(this.current.items, n);
     return this.boxed;
   }
 
@@ -179,33 +191,21 @@ export class Segment {
     if (this.whole !== NONE && this.reads.isBuilding) return this.whole;
     const n = this.sizeNext();
     if (this.whole !== NONE) return this.whole;
-    return this.t === this.s ? this.value() : this.box(this.t, n);
+    return this.next === this.current ? this.value() : this.box(this.next.items, n);
   }
 
   /** A dense index for a key, or -1 for an integer. It keeps tables that are indexed by key small. */
   ordinal(key: number): number {
-    if ((key & 1) !== 0) return -1;
-    this.ordinals = withRoom(this.ordinals, key >> 1);
-    if (this.ordinals[key >> 1] === 0) this.ordinals[key >> 1] = ++this.numbered;
-    return (this.ordinals[key >> 1] as number) - 1;
+    return this.keys.of(key) - 1;
   }
 
-  /** The `ordinal` of each key in `s`, or in `t` after `list`. */
-  ordinalsOf(isNext: boolean): Int32Array {
-    if (isNext && this.t !== this.s) {
-      if (!this.hasTOrdinals) this.tOrdinals = this.number(this.t, this.tn, this.tOrdinals);
-      this.hasTOrdinals = true;
-      return this.tOrdinals;
-    }
-    if (!this.hasSOrdinals) this.sOrdinals = this.number(this.s, this.sn, this.sOrdinals);
-    this.hasSOrdinals = true;
-    return this.sOrdinals;
-  }
-
-  private number(elements: Int32Array, n: number, old: Int32Array): Int32Array {
-    const ordinals = withRoom(old, n);
-    for (let i = 0; i < n; i++) ordinals[i] = this.ordinal(this.keyOf(elements[i] as number));
-    return ordinals;
+  /** The `ordinal` of each key. */
+  ordinalsOf(elements: Elements): Int32Array {
+    if (elements.hasOrdinals) return elements.ordinals;
+    elements.ordinals = withRoom(elements.ordinals, elements.count);
+    for (let i = 0; i < elements.count; i++) elements.ordinals[i] = this.ordinal(this.keyOf(elements.items[i] as number));
+    elements.hasOrdinals = true;
+    return elements.ordinals;
   }
 
   keyOf(element: number): number {
@@ -286,50 +286,46 @@ export class Segment {
     return this.count(bag, -1);
   }
 
-  /** Lists the elements of the next state in `t`. @returns their number @throws LayoutMismatch if they cannot be ordered */
-  list(): number {
-    if (this.isListed) return this.tn;
-    if (this.isRelative && this.changed === 0) {
-      this.t = this.s;
-      this.tn = this.sn;
-    } else if (this.isRelative) this.listChanges();
+  /** Lists the elements of the next state. @throws LayoutMismatch if they cannot be ordered */
+  list(): Elements {
+    if (this.isListed) return this.next;
+    if (this.isRelative && this.changed === 0) this.next = this.current;
+    else if (this.isRelative) this.listChanges();
     else if (this.whole !== NONE) this.listWhole();
     this.isListed = true;
-    this.hasTOrdinals = false;
-    return this.tn;
+    return this.next;
   }
 
   private listChanges(): void {
-    const { s, changes } = this;
-    let n = this.sn;
-    const t = this.room(n + this.changed);
-    for (let i = 0; i < n; i++) t[i] = s[i] as number;
+    const { changes } = this;
+    const { items } = this.current;
+    let n = this.current.count;
+    const next = this.room(n + this.changed);
+    for (let i = 0; i < n; i++) next[i] = items[i] as number;
     for (let c = 0; c < this.changed; c += 2) {
       const old = this.element(changes[c] as number);
       const element = changes[c + 1] as number;
       if (old === element) continue;
-      let at = old === NONE ? this.placeOf(t, n, changes[c] as number) : 0;
-      if (old === NONE) for (let i = n++; i > at; i--) t[i] = t[i - 1] as number;
-      else while (t[at] !== old) at++;
-      if (element !== NONE) t[at] = element;
-      else for (n--; at < n; at++) t[at] = t[at + 1] as number;
+      let at = old === NONE ? this.placeOf(next, n, changes[c] as number) : 0;
+      if (old === NONE) for (let i = n++; i > at; i--) next[i] = next[i - 1] as number;
+      else while (next[at] !== old) at++;
+      if (element !== NONE) next[at] = element;
+      else for (n--; at < n; at++) next[at] = next[at + 1] as number;
     }
-    this.tn = n;
+    this.next.count = n;
   }
 
   private listWhole(): void {
     const { heap, whole } = this;
     const keys = this.isFunction ? heap.domain(whole) : whole;
     const n = heap.size(keys);
-    const t = this.room(n);
-    for (let i = 0; i < n; i++) t[i] = this.isFunction ? this.pair(heap.elem(keys, i), heap.fnValue(whole, i)) : heap.elem(keys, i);
-    this.tn = n;
+    const next = this.room(n);
+    for (let i = 0; i < n; i++) next[i] = this.isFunction ? this.pair(heap.elem(keys, i), heap.fnValue(whole, i)) : heap.elem(keys, i);
   }
 
   private room(n: number): Int32Array {
-    if (n > this.spare.length) this.spare = new Int32Array(2 * n);
-    this.t = this.spare;
-    return this.t;
+    this.next = this.spare;
+    return this.next.reset(n);
   }
 
   private hasRoom(changes: number): boolean {
@@ -380,24 +376,24 @@ export class Segment {
 
   /** Whether the current value is a bag. */
   private hasCounts(): boolean {
-    if (this.reads.isOn) return this.reads.ask(this.counts, 0) === TRUE;
-    for (let i = 0; i < this.sn; i++) if (!isCount(this.valueOf(this.s[i] as number))) return false;
+    if (this.reads.isOn) return this.reads.ask(this.sources.counts, 0) === TRUE;
+    for (let i = 0; i < this.current.count; i++) if (!isCount(this.valueOf(this.current.items[i] as number))) return false;
     return true;
   }
 
   /** Updates `byKey` for the elements in which a row differs from the current state. Both are in the same order. @returns the new `differed` */
   private reindex(rows: Int32Array, from: number, n: number): number {
-    const { s, sn } = this;
+    const { items, count } = this.current;
     // A key that is absent from an empty segment may not be comparable with the keys of the next one.
-    let bits = sn === 0 && n > 0 ? -1 : 0;
+    let bits = count === 0 && n > 0 ? -1 : 0;
     let i = 0;
     for (let at = from; at < from + n; at++) {
       const element = rows[at] as number;
-      if (i < sn && s[i] === element) i++;
+      if (i < count && items[i] === element) i++;
       else if (this.element(this.keyOf(element)) !== element) bits |= this.enter(element);
-      else while (s[i++] !== element) bits |= this.forget(s[i - 1] as number);
+      else while (items[i++] !== element) bits |= this.forget(items[i - 1] as number);
     }
-    for (; i < sn; i++) bits |= this.forget(s[i] as number);
+    for (; i < count; i++) bits |= this.forget(items[i] as number);
     return bits;
   }
 

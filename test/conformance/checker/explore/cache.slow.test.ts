@@ -4,7 +4,7 @@ import { sequenceOf } from '../../../../conformance/checker/compile/natives/supp
 import { Credit } from '../../../../conformance/checker/compile/runtime/credit.ts';
 import { DecisionTrees } from '../../../../conformance/checker/compile/runtime/decision-trees.ts';
 import { ATOM, type Layout, layoutOf, learnShape } from '../../../../conformance/checker/compile/runtime/layout.ts';
-import { RUN_ALL, StepCache } from '../../../../conformance/checker/compile/runtime/step-cache.ts';
+import { RUN_ALL, StepRecorder } from '../../../../conformance/checker/compile/runtime/step-recorder.ts';
 import { checkModel, Heap, type Model } from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { modelAgain } from '../../../../conformance/engines/embedded/load.ts';
@@ -239,13 +239,13 @@ describe('the cache settings of these tests', () => {
   afterEach(() => void vi.restoreAllMocks());
 
   it('with default settings, a model check takes more than 75% of its successor states from the cache instead of computing them', () => {
-    const emit = vi.spyOn(StepCache.prototype, 'emit');
+    const emit = vi.spyOn(StepRecorder.prototype, 'emit');
     const { generated } = outcome({}, {});
     expect(emit.mock.calls.length).toBeLessThan(Number(generated) / 4);
   });
 
   it('if an action A \\/ B is unsuitable for caching as a whole, the checker caches the successor states of A and B separately', () => {
-    const alternative = vi.spyOn(StepCache.prototype, 'alternative');
+    const alternative = vi.spyOn(StepRecorder.prototype, 'alternative');
     outcome(SPLIT, EAGER);
     expect(alternative.mock.results.some(({ value }) => value !== RUN_ALL)).toBe(true);
   });

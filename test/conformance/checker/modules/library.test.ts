@@ -34,6 +34,14 @@ describe('each module', () => {
   });
 });
 
+it.each([
+  ['ChooseUnique({1, 2}, LAMBDA x : ChooseUnique({1, 2}, LAMBDA y : y = x) = 2)', '2'],
+  ['BagOfAll(LAMBDA x : BagToSet(BagOfAll(LAMBDA y : x, SetToBag({7}))), SetToBag({1}))', '({1} :> 1)'],
+  ['SortSeq(<<2, 1, 3>>, LAMBDA a, b : SortSeq(<<5, 6>>, LAMBDA c, d : a < b) = <<6, 5>>)', '<<1, 2, 3>>'],
+])('a LAMBDA inside another one keeps their parameters apart: %s', (expression, value) => {
+  expect(evaluateExpression(expression, { extends: ['Integers', 'Bags', 'FiniteSetsExt', 'TLC'] }).text).toBe(value);
+});
+
 describe('operators that the engine computes or refuses', () => {
   const names = [...NATIVE_DEFINITIONS].flatMap(([module, operators]) => [...operators].map((o) => [module, o] as const));
 

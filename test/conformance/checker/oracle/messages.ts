@@ -72,6 +72,7 @@ class MessageWriter {
         `${this.t.of(['set', 'DOMAIN bag'])}${prime} ${this.t.of(['\\subseteq', '\\in SUBSET'])} [type : {"a", "b"}, to : P, v : {${this.number(s)}}]`,
       () => quantified('A'),
       () => quantified('E'),
+      () => `${quantified('E').replace('\\E', '\\A').replace(' : ', ' : ~(')})`,
       () => this.t.of(prime === '' ? ['set = {}', 'Busy < 2'] : ['UNCHANGED bag', "set' # set", "Busy' = Busy"]),
     );
   }
