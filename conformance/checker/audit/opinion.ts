@@ -47,7 +47,8 @@ export class Opinion {
   private readonly heap: Heap;
   private readonly mode: 'sample' | 'all';
   private readonly obstacles: Map<string, string> = new Map();
-  private readonly abandoned: Set<X> = new Set();
+  /** For each formula, the work that led to answers, minus the work that was wasted. Below zero, a sample abandons the formula. */
+  private readonly balances: Map<X, number> = new Map();
   private readonly converted: Map<number, Value> = new Map();
   private keptBytes = 0;
   private readonly texts: WeakMap<object, string> = new WeakMap();
@@ -72,17 +73,21 @@ export class Opinion {
   /** Runs the interpreter on a formula. @returns undefined if it gave up */
   ask<T>(formula: Named, work: () => T): T | NoValue | undefined {
     const { u } = this;
-    if (this.abandoned.has(formula.x)) return undefined;
+    const balance = this.balances.get(formula.x) ?? 0;
+    if (balance < 0) return undefined;
+    const before = u.work;
     u.limit = u.work + MAX_WORK[this.mode];
     try {
       const answer = attempt(work);
       this.answers += 1;
+      this.balances.set(formula.x, balance + u.work - before);
       return answer;
     } catch (error) {
       if (!(error instanceof OutOfReach || isStackOverflow(error))) throw error;
       this.skip(formula, error instanceof OutOfReach ? error.message : 'too deep a recursion');
       // A sample cannot afford to waste that much in each state.
-      if (this.mode === 'sample' && u.limit - u.work < MAX_WORK.sample / 2) this.abandoned.add(formula.x);
+      const wasted = u.work - before;
+      if (this.mode === 'sample' && wasted > MAX_WORK.sample / 2) this.balances.set(formula.x, balance - wasted);
       return undefined;
     } finally {
       u.limit = Infinity;

@@ -58,6 +58,13 @@ describe('the audit of a faulty compiler', () => {
     expect(() => checkModel(model(parts), { audit: 'all' })).toThrow(/x = 3/);
   });
 
+  it('one state that is too costly for the reference interpreter does not end the audit of a formula that it has evaluated before', () => {
+    breakMultiplication();
+    const costly = '\\A i \\in 1 .. 200, j \\in 1 .. (IF x = 4 THEN 1000 ELSE 100) : i + j > 1';
+    const parts = { next: "x' = (x + 1) % 12", P: `(${costly}) /\\ x * 2 < 12`, config: 'INVARIANT P' };
+    expect(() => checkModel(model(parts))).toThrow(AuditFailure);
+  });
+
   it('during a simulation, the reference interpreter catches a compiler bug that hides an invariant violation', () => {
     breakMultiplication();
     expect(() => simulateModel(model({ P: 'x * 2 < 5', config: 'INVARIANT P' }), { runs: 1, depth: 5, seed: 0 })).toThrow(AuditFailure);
