@@ -231,7 +231,7 @@ export function polynomialOf(which: number): bigint {
 /** An incremental fingerprint, as two signed 32-bit halves. */
 class Fingerprint {
   private high: number;
-  low: number;
+  private low: number;
   private readonly heap: Heap;
   private readonly rests: Rests;
 
@@ -295,16 +295,7 @@ export function fingerprint(heap: Heap, v: number, which: number): bigint {
 
 /** The fingerprint of a state, by the values of its variables. */
 export function stateFingerprint(heap: Heap, values: readonly number[], which: number): bigint {
-  return stateOf(heap, values, which).whole;
-}
-
-/** The lower half of a state's fingerprint, which TLC uses as the index into its hash table. */
-export function stateHash(heap: Heap, values: readonly number[], which: number): number {
-  return stateOf(heap, values, which).low;
-}
-
-function stateOf(heap: Heap, values: readonly number[], which: number): Fingerprint {
   const fp = new Fingerprint(heap, which);
   for (const v of values) fp.add(heap.norm(v));
-  return fp;
+  return fp.whole;
 }
