@@ -10,6 +10,14 @@ import { RELEASES } from './releases.ts';
 /** The releases share cases, and each is run once. */
 const answered = new Map<object, Answer>();
 
+/** Any valid temporal counterexample will do, so its middle states may change. tlc-counterexamples.test.ts checks their validity. */
+function promised(lines: Answer['lines']): Answer['lines'] {
+  if (!lines?.some((line) => /^Error: Temporal|STARTMSG 2116:/.test(line))) return lines;
+  const end = lines.findIndex((line) => /: Stuttering$|STARTMSG 2218:/.test(line));
+  const [, second = end] = lines.flatMap((line, i) => (/^State \d+: <|STARTMSG 2217:/.test(line) ? [i] : []));
+  return lines.filter((_, i) => i < second || i >= end).map((line) => line.replace(/^State \d+: Stuttering/, 'Stuttering'));
+}
+
 describe.each(RELEASES)('%s', (release) => {
   const { commands, answers }: { readonly commands: CommandLine; readonly answers: readonly Answer[] } = JSON.parse(
     gunzipSync(readFileSync(new URL(`./cli/${release}.gz`, import.meta.url))).toString(),
@@ -28,7 +36,7 @@ describe.each(RELEASES)('%s', (release) => {
       expect(old).toBeDefined();
       expect(now.code).toBe(old?.code);
       expect(missing(old?.document, now.document, one.fieldsOnly === true)).toEqual([]);
-      expect(now.lines).toEqual(old?.lines);
+      expect(promised(now.lines)).toEqual(promised(old?.lines));
       expect(old?.written.filter((file) => !now.written.includes(file))).toEqual([]);
     },
   );

@@ -202,7 +202,6 @@ function optionsOf({ io, command, messages, options, behaviours }: TlcRun, start
     ...options,
     onProgress,
     countDegrees: true,
-    showAsTlc: { variables: behaviours.order },
     onSearch: () => start.begin(),
     onInitial: (found) => start.found(found),
     ...(command.cycles === undefined ? {} : { cycles: command.cycles }),
