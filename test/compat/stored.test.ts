@@ -14,7 +14,7 @@ import { NAMES, submit, withServers } from './stored/servers.ts';
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-stored-'));
 
 beforeAll(() => {
-  // The data of 8a0980c2 has a test file of its own.
+  // The data of later releases has a test file of its own.
   for (const release of RELEASES.slice(0, 2)) {
     const folder = new URL(`./stored/${release}/`, import.meta.url);
     for (const name of readdirSync(folder)) unpack(readFileSync(new URL(name, folder)), join(scratch, release, basename(name, '.gz')));

@@ -10,10 +10,15 @@ import { filesOf, moduleAt, partsOf, programOf } from './surface/program.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const released = `${root}test/compat/surface/released/`;
 
-/** The entry points that came with 8a0980c2. */
-const ADDED_LATER = ['.', './replica', './live'];
-/** The entry points that no release has yet. */
-const UNRELEASED = ['./basic-raft', './basic-pull-raft', './raft-kit'];
+/** The number of releases that lack an entry point. */
+const ADDED_AFTER: Readonly<Record<string, number>> = {
+  '.': 2,
+  './replica': 2,
+  './live': 2,
+  './raft-kit': 3,
+  './basic-raft': 4,
+  './basic-pull-raft': 4,
+};
 
 /** Each row lists the old declaration, the new declaration and the expected error. Compatible changes have no error. */
 const changes: readonly (readonly [old: string, now: string, problem?: string])[] = [
@@ -85,13 +90,15 @@ it.each(RELEASES)('the exported types are compatible with release %s', (release)
   const record = filesOf(gunzipSync(readFileSync(`${root}test/compat/surface/${release}.gz`)).toString());
   const old = new Map([...record].map(([path, text]) => [released + path, text]));
   const builtOf = (types: string): string => types.replace('./', root);
-  const isEarly = release !== '8a0980c2';
+  const earlier = RELEASES.indexOf(release);
+  const isEarly = earlier < 2;
   // The entry points have moved between folders since.
   const recordOf = (types: string): string => {
+    if (release === 'bb10dfab') return types.replace('./dist/', released);
     const path = types.replace(/\/(traces|runner|workflows)\//, '/').replace('/published.', '/index.');
     return (isEarly ? path.replace('/checker/', '/tla-to-ts/').replace('/vitest/index', '/cli/vitest') : path).replace('./dist/', released);
   };
-  const parts = new Map([...partsOf(root)].filter(([path]) => !UNRELEASED.includes(path) && !(isEarly && ADDED_LATER.includes(path))));
+  const parts = new Map([...partsOf(root)].filter(([path]) => earlier >= (ADDED_AFTER[path] ?? 0)));
   const program = programOf(
     [...parts.values()].flatMap((types) => [builtOf(types), recordOf(types)]),
     old,

@@ -104,6 +104,7 @@ export const CASES: Readonly<Record<(typeof RELEASES)[number], readonly Case[]>>
   f39d29c: FIRST,
   '13ecaca0': SECOND,
   '8a0980c2': SECOND,
+  bb10dfab: SECOND,
 };
 
 export interface Answer {

@@ -13,7 +13,7 @@ function pairs<T>(list: readonly T[]): readonly (readonly T[])[] {
 
 async function stream(redis: Redis, key: Buffer): Promise<unknown> {
   const entries = (await redis.xrangeBuffer(key, '-', '+')).map(([id, fields]) => [String(id), pairs(fields.map(base64))]);
-  const groups: readonly (readonly Buffer[])[] = Object(await redis.callBuffer('XINFO', 'GROUPS', key));
+  const groups = (await redis.callBuffer('XINFO', 'GROUPS', key)) as Buffer[][];
   const summaries = groups.map((fields) => {
     const group = Object.fromEntries(pairs(fields));
     return [base64(group.name), group.pending, String(group['last-delivered-id'])];
