@@ -125,6 +125,12 @@ const conformance = [
     { path: '^src/(?!core/)' },
   ),
   forbid(
+    'centre-needs-no-store',
+    'The store is an accessory, which only the tools for clusters and their commands import.',
+    { path: '^conformance/(?!clusters/|cli/)' },
+    { path: '^src/node/(store/|index\\.ts$)' },
+  ),
+  forbid(
     'reference-is-independent',
     'The reference interpreter shares only resolved syntax with the compiler, or one fault could mislead both.',
     { path: `^${CHECKER}/reference/` },

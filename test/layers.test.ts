@@ -41,6 +41,7 @@ const planted: readonly Planted[] = [
   ['immer-once', 'src/paxos/b.ts', 'immer'],
   ['engines-know-no-code', 'conformance/checker/explore/a.ts', '../../../src/core/index.ts'],
   ['by-the-entry-point', 'conformance/runner/b.ts', '../checker/compile/index.ts'],
+  ['centre-needs-no-store', 'conformance/bindings/a.ts', '../../src/node/store/index.ts'],
   ['reference-is-independent', 'conformance/checker/reference/a.ts', '../values/index.ts'],
   ['reference-is-independent', 'conformance/checker/reference/b.ts', '../semantics/a.ts'],
   ['overrides-are-applied-once', 'conformance/checker/compile/c.ts', '../semantics/overrides.ts'],

@@ -41,6 +41,13 @@ const planted: Readonly<Record<string, Planted>> = {
       ['conformance/checker/a.ts', 'const x = row[0] as number;'],
     ],
   },
+  'no call of Object': {
+    bad: [
+      ['src/core/a.ts', 'const x = Object(y).z;'],
+      ['test/a.test.ts', 'const x = Object(y);'],
+    ],
+    good: [['src/core/a.ts', 'const x = Object.keys(isObject(y));']],
+  },
   'no comment silences a tool': {
     bad: [
       ['src/core/a.ts', `// ${silence}expect-error: it is late`],

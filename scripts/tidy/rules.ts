@@ -89,6 +89,12 @@ function checkCasts(file: TidyFile): readonly string[] {
   });
 }
 
+function checkObjectCalls(file: TidyFile): readonly string[] {
+  return walk(file, (node, report) => {
+    if (ts.isCallExpression(node) && node.expression.getText() === 'Object') report(node, '`Object(x)` returns `any`, so it is a cast');
+  });
+}
+
 function checkSilencers(file: TidyFile): readonly string[] {
   return grep(
     file,
@@ -218,6 +224,7 @@ export const RULES: readonly Rule[] = [
   { name: 'no any', applies: isCode, check: checkAny },
   { name: 'no non-null assertion', applies: isCode, check: checkNonNull },
   { name: 'no silencing cast', applies: (path) => isCode(path) && !isTest(path) && !CAST_HELPERS.includes(path), check: checkCasts },
+  { name: 'no call of Object', applies: isCode, check: checkObjectCalls },
   { name: 'no comment silences a tool', applies: isCode, check: checkSilencers },
   { name: 'no test is skipped or run alone', applies: isTest, check: checkSkipped },
   { name: 'no test has its own timeout', applies: isTest, check: checkTimeouts },
