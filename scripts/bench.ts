@@ -72,9 +72,10 @@ async function main(scratch: string): Promise<void> {
     return publish(text, values.write, 'bench -- --adapters');
   }
   if (values['conform-beside'] !== undefined) {
+    if (values.write) throw new Error('--write cannot be used with --conform-beside, because the page describes one build');
     const every = positive('--every', values.every);
     const plan = { root, clone: resolve(values['conform-beside']), scratch, rounds, every, only: list(values.models) };
-    return publish(await conformFigures(plan, machine()), values.write, 'bench -- --conform-beside');
+    return console.log(await conformFigures(plan, machine()));
   }
   const [examples, vanlightly] = [values.examples, values.vanlightly].map((folder) => folder && resolve(folder));
   if (examples === undefined) console.error('Without --examples, the models of tlaplus/Examples are left out.');
