@@ -176,6 +176,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/library.md'],
     ['docs/running.md'],
     ['docs/operating.md'],
+    ['docs/upgrading.md'],
     ['docs/trace-log.md', 'Trace logs'],
     ['docs/simulation.md', 'Simulation'],
     ['docs/nemesis.md'],
