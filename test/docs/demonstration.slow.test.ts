@@ -36,15 +36,18 @@ function copySources(): void {
   }
 }
 
-test("following the README's demo, which deletes a guard from the Paxos code, shows the forbidden step in the browser", async (ctx) => {
+test("following the README's demo, which deletes a guard from Raft's code, shows the forbidden step in the browser", async (ctx) => {
   copySources();
   const compare = () =>
     spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
-  expect(compare().stdout).toContain(`${inReadme(/```text\n(IDENTICAL .*?)\n```/s).replaceAll('\n', ' ')}\n`);
-  const file = inReadme(/Delete the guard `.*?` from `(.*?)`/);
-  clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/Delete the guard `(.*?)`/)}\n`, '') });
+  expect(compare().stdout).toContain(inReadme(/```text\n(IDENTICAL .*?)\n```/s).replaceAll('\n', ' '));
+  const file = inReadme(/Delete the last guard from `(.*?)`/);
+  clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/^(if .*)\n```/m)}\n`, '') });
+  // The catalogue has a mutant that deletes this guard, and the page must say that it no longer fits.
+  const paxos = 'src/paxos/actions.ts';
+  clone.write({ [paxos]: clone.read(paxos).replace('  if (m.bal !== s.bal) return undefined;\n', '') });
   const compared = compare();
-  for (const part of inReadme(/Delete the guard[\s\S]*?```text\n([\s\S]*?)See it/).split('  ...\n'))
+  for (const part of inReadme(/Delete the last guard[\s\S]*?```text\n([\s\S]*?)See it/).split('  ...\n'))
     expect(compared.stdout).toContain(part);
   const see = inReadme(/^See it: (.*)$/m);
   expect(compared.stdout).toContain(`\nSee it: ${see}\n`);
@@ -60,10 +63,9 @@ test("following the README's demo, which deletes a guard from the Paxos code, sh
   const page = await browser.newPage();
   const shown = () => expect.poll(() => page.locator('body').textContent());
   await page.goto(address);
-  await shown().toContain('3 of 3 Phase1b(a1, 1)');
-  await shown().toMatch(/ReceivePromise p2, a1, 1\s*code only/);
-  await shown().toContain('The code takes the step ReceivePromise(p2, a1, 1), which the specification does not allow');
-  // The catalogue has a mutant that deletes the same guard.
+  await shown().toContain('18 of 18 HandleAppendEntriesResponse(s1, s2)');
+  await shown().toMatch(/AdvanceCommitIndex s1\s*code only/);
+  await shown().toContain('The code takes the step AdvanceCommitIndex(s1), which the specification does not allow');
   await page.goto(new URL('/#paxos/small/X8', address).href);
   await shown().toContain('does not fit src/paxos/actions.ts');
   // The commands on the page must work in a clone too.

@@ -19,14 +19,22 @@ function complaints(file: string, text: string): readonly string[] {
   return ts.getPreEmitDiagnostics(program).map((d) => `TS${d.code}: ${ts.flattenDiagnosticMessageText(d.messageText, '\n')}`);
 }
 
-test('the source line that the tutorial tells the reader to delete occurs exactly once, and the code compiles without it', () => {
-  const page = readFileSync(resolve(root, 'docs/getting-started.md'), 'utf8');
-  const [, name, path, line] = /In `(\w+)` of `([\w/.]+)`, delete the line `([^`]+)`/.exec(page) ?? [];
-  const file = resolve(root, path ?? '');
-  const text = readFileSync(file, 'utf8');
-  const from = text.indexOf(`export function ${name}(`);
-  const body = text.slice(from, text.indexOf('\n}\n', from));
-  expect(body.split(`  ${line}\n`)).toHaveLength(2);
-  expect(complaints(file, text)).toEqual([]);
-  expect(complaints(file, text.replace(body, body.replace(`  ${line}\n`, '')))).toEqual([]);
+const readme = readFileSync(resolve(root, 'README.md'), 'utf8');
+
+/** The file that a link of the README names, and the lines of the block below that link. */
+function quoted(link: string): { file: string; lines: string[] } {
+  const [, path = '', block = ''] = new RegExp(`\\[${link}\\]\\((.*?)\\).*?\`{3}\\w+\n(.*?)\n\`{3}`, 's').exec(readme) ?? expect.fail(link);
+  return { file: resolve(root, path), lines: block.split('\n') };
+}
+
+test.each(['The specification', 'The code'])('the README quotes consecutive lines below its link "%s"', (link) => {
+  const { file, lines } = quoted(link);
+  expect(readFileSync(file, 'utf8').replace(/^ +/gm, '')).toContain(`\n${lines.join('\n')}\n`);
+});
+
+test('the guard that the README tells the reader to delete occurs exactly once, and the code compiles without it', () => {
+  const { file, lines } = quoted('The code');
+  const around = readFileSync(file, 'utf8').split(`  ${lines.at(-1)}\n`);
+  expect(around).toHaveLength(2);
+  expect(complaints(file, around.join(''))).toEqual([]);
 });
