@@ -72,6 +72,9 @@ Small == x \\in 0..3
 /** Runs the manual's first commands: conform, check and explore. */
 export async function useCommand({ folder, run }: User): Promise<void> {
   run('npx', 'lockstep', 'conform', 'paxos', '--model', 'small');
+  // The manual says to run commands with Lockstep's own files in the package's folder.
+  const ownModel = 'spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg';
+  run('sh', '-c', `cd node_modules/lockstep-consensus && npx lockstep check ${ownModel}`);
   writeFileSync(join(folder, 'Tick.tla'), tick);
   writeFileSync(join(folder, 'Tick.cfg'), 'INIT Init\nNEXT Next\nINVARIANT Small\nCHECK_DEADLOCK FALSE\n');
   const checked: { readonly verdict: string; readonly distinct: number } = JSON.parse(

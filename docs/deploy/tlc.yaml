@@ -1,5 +1,14 @@
 # A distributed check with TLC (see docs/tlc-and-apalache.md). This manifest has not been run on a cluster.
 # Set the image and the name of the specification. The ConfigMap tlc-model must hold the modules and the configuration.
+# The network policy helps only if your cluster enforces it.
+#
+#   docker build --file docs/deploy/Containerfile --tag lockstep .
+#   docker build --file docs/deploy/tlc.Containerfile --tag lockstep-tlc docs/deploy   # then push it to your registry
+#   kubectl create configmap tlc-model --from-file My.tla --from-file My.cfg
+#   kubectl apply --filename docs/deploy/tlc.yaml
+#   kubectl scale deployment tlc-workers --replicas 8
+#   kubectl logs --follow job/tlc-server
+#   kubectl delete --filename docs/deploy/tlc.yaml   # otherwise Kubernetes keeps restarting the workers
 
 apiVersion: batch/v1
 kind: Job

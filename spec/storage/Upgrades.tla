@@ -12,7 +12,7 @@ EXTENDS Integers
 CONSTANTS
     Server,
     Founders,  \* the first members. The other servers may be added at any time
-    Releases   \* some of 1 (commit f39d29c), 2 (13ecaca0), 3 (0.2.0 and later), 4 (with a new format)
+    Releases   \* some of 1 (0.1.0), 2 (0.1.1), 3 (0.2.0 and later), 4 (with a new format)
 
 \* Release 2 sends entries of format 2 to everyone, so it must not meet release 1.
 ASSUME Releases \subseteq 1 .. 4 /\ ~({1, 2} \subseteq Releases)

@@ -23,7 +23,7 @@ interface Command {
 
 /** The commands of a page. */
 function commands(page: string): readonly Command[] {
-  return [...page.matchAll(/^npm run lockstep -- ([^#\n]*)(?:#(?: exit (\d+))?.*)?$/gm)].map(([, line = '', exit]) => ({
+  return [...page.matchAll(/^npx lockstep ([^#\n]*)(?:#(?: exit (\d+))?.*)?$/gm)].map(([, line = '', exit]) => ({
     argv: line.trim().split(/\s+/),
     exit: exit === undefined ? undefined : Number(exit),
   }));
@@ -69,7 +69,7 @@ describe('the commands of docs/notes', () => {
 });
 
 describe('the helpers of this file', () => {
-  const page = 'npm run lockstep -- check spec/a/A.tla --config spec/a/A.cfg  # exit 12: no\nnpm run lockstep -- conform a # yes';
+  const page = 'npx lockstep check spec/a/A.tla --config spec/a/A.cfg  # exit 12: no\nnpx lockstep conform a # yes';
 
   it('the parser for pages in docs/notes extracts each lockstep command with the exit code that the page gives for it', () => {
     expect(commands(page)).toEqual([

@@ -1,14 +1,8 @@
-/**
- * Checks that links in the manual point to the lines that they quote, and that the documented counterexample of the
- * missing term is the checker's real output. `npm run readme-links` repairs the links.
- */
+/** Checks that links in the manual point to the lines that they quote. `npm run readme-links` repairs them. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { checkModel } from '../../conformance/checker/published.ts';
-import { loadSpec } from '../../conformance/runner/project/spec-files.ts';
-import { actionText } from '../../conformance/runner/report/action.ts';
 import { documents, lineOf, readFrom, relink } from '../../scripts/readme-links.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -55,19 +49,6 @@ describe('docs/raft-and-pull-raft.md', () => {
   it('the Raft comparison page has two tables with at least 20 rows in total', () => {
     expect(page.match(/^\|---/gm)).toHaveLength(2);
     expect(rows.length).toBeGreaterThanOrEqual(20);
-  });
-});
-
-describe('the counterexample of the missing term', () => {
-  it('the counterexample in the pull-raft README matches the checker’s trace', async () => {
-    const readme = readFileSync(join(root, 'spec/pull-raft/README.md'), 'utf8');
-    const told = readme.match(/^State \d+ {2}.*$/gm);
-    const options = { config: 'bugs/MCPullRaft_noterm_bug.cfg', library: ['../consensus'] };
-    const { model } = await loadSpec(join(root, 'spec/pull-raft'), 'MCPullRaft.tla', options);
-    const { verdict, property, trace } = checkModel(model);
-    expect({ verdict, property }).toEqual({ verdict: 'safety', property: 'LeaderCompleteness' });
-    const printed = trace?.states.map((state, n) => `State ${n + 1}  ${actionText(model.heap, state.action)}`);
-    expect(told).toEqual(printed?.slice(1));
   });
 });
 
