@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { GroupStatus } from '../src/node/server/server.ts';
+import type { GroupStatus } from '../src/node/server/contract/server.ts';
 import { Servers } from './cluster-bench/nodes.ts';
 import { freePorts } from './cluster-bench/systems.ts';
 import { until } from './until.ts';

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Nodes } from '../../conformance/clusters/local/nodes.ts';
-import type { GroupStatus } from '../../src/node/server/server.ts';
+import type { GroupStatus } from '../../src/node/server/contract/server.ts';
 import type { ServerArgs } from '../nemesis/cluster/cluster.ts';
 import { RedisClient } from '../nemesis/cluster/redis-client.ts';
 

@@ -2,11 +2,11 @@
 
 export type { NewVoters, Runnable } from '../replica/contract/runnable.ts';
 export { PROTOCOLS, type ProtocolName, withProtocol } from '../replica/protocols/index.ts';
-export type { Application, Loader, LogFormats } from './server/application.ts';
+export type { Application, Loader, LogFormats } from './server/contract/application.ts';
+export { OptionError, type ServerOptions } from './server/contract/options.ts';
+export type { Change, FormatStatus, GroupStatus, Result, Server, SessionRequest, Settings, Status } from './server/contract/server.ts';
 export { createServer } from './server/create-server.ts';
 export { StoreError } from './server/disk/identity.ts';
-export { OptionError, type ServerOptions } from './server/options.ts';
-export type { Change, FormatStatus, GroupStatus, Result, Server, SessionRequest, Settings, Status } from './server/server.ts';
 export { type RunningServer, startServer } from './server/start.ts';
 export type { Certificates } from './server/tcp/peers.ts';
 export type { Envelope } from './server/world/envelope.ts';

@@ -15,7 +15,7 @@ import type { Handled, Replica } from './replica.ts';
 
 /**
  * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in. `ready` says what to write, send and apply, and
- * `advance` reports that the write is done. The server (src/node/server/group.ts) and `createRawNode` both drive this class.
+ * `advance` reports that the write is done. The server (src/node/server/requests/group.ts) and `createRawNode` both drive this class.
  */
 
 export type { Body, ClusterChange, Message };

@@ -30,7 +30,7 @@ it.each([
   ['src/core/index.ts', ['engine']],
   ['conformance/checker/explore/bfs.ts', ['engine']],
   ['conformance/runner/compare/pair.ts', ['engine']],
-  ['src/node/server/gateway.ts', []],
+  ['src/node/server/requests/gateway.ts', []],
 ])('an edit to %s changes the digests %j', (path, expected) => {
   expect(changedBy(path)).toEqual(expected);
 });

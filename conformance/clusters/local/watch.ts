@@ -2,7 +2,7 @@
 import { get, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { read } from '../../../src/core/index.ts';
-import type { GroupStatus } from '../../../src/node/server/server.ts';
+import type { GroupStatus } from '../../../src/node/server/contract/server.ts';
 import { quantile } from '../../../src/node/store/http/latency.ts';
 
 const { index, list, peek, text } = read;

@@ -1,5 +1,5 @@
-import { Directory } from '../../../src/node/server/directory.ts';
 import { IdentityStore } from '../../../src/node/server/disk/data-folder.ts';
+import { Directory } from '../../../src/node/server/membership/directory.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Cluster, Node } from './cluster.ts';

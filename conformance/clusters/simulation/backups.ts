@@ -1,7 +1,7 @@
 import type { Box } from '../../../src/node/library/machine.ts';
 import { type Prepared, prepare } from '../../../src/node/library/prepare.ts';
 import { salvaging } from '../../../src/node/library/restore.ts';
-import { salvageState } from '../../../src/node/server/salvage.ts';
+import { salvageState } from '../../../src/node/server/recovery/salvage.ts';
 import { Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';

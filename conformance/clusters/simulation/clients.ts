@@ -1,7 +1,7 @@
 import type { Reply } from '../../../src/client/index.ts';
 import { asGiven } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
-import type { Result, Server, SessionRequest } from '../../../src/node/server/server.ts';
+import type { Result, Server, SessionRequest } from '../../../src/node/server/contract/server.ts';
 import type { Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { Store } from '../../../src/node/store/kv/data/store.ts';
 import { formats } from '../../../src/node/store/kv/formats.ts';

@@ -1,7 +1,7 @@
 import { assert } from '../../../src/core/index.ts';
+import type { Settings } from '../../../src/node/server/contract/server.ts';
 import type { LockstepServer } from '../../../src/node/server/create-server.ts';
-import type { Directory } from '../../../src/node/server/directory.ts';
-import type { Settings } from '../../../src/node/server/server.ts';
+import type { Directory } from '../../../src/node/server/membership/directory.ts';
 import { type FaultKind, Faults } from '../../../src/node/server/simulation/faults.ts';
 import { type Listener, Machines, type Process } from '../../../src/node/server/simulation/machines.ts';
 import type { World } from '../../../src/node/server/world/world.ts';

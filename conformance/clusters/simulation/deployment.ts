@@ -1,4 +1,4 @@
-import { type EmbeddedApplication, UnreadableError } from '../../../src/node/server/application.ts';
+import { type EmbeddedApplication, UnreadableError } from '../../../src/node/server/contract/application.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import { getOrCompute } from '../../support/index.ts';

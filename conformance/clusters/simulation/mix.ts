@@ -1,4 +1,4 @@
-import type { Settings } from '../../../src/node/server/server.ts';
+import type { Settings } from '../../../src/node/server/contract/server.ts';
 import { type FaultKind, OPERATIONS, type Operation, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
 import { SAMPLE_MACHINES, type UserMachine } from './user-machine.ts';

@@ -1,5 +1,5 @@
-import { examine } from '../../../src/node/server/rollback/history.ts';
-import { isLedgerRecord, Ledger } from '../../../src/node/server/rollback/ledger.ts';
+import { examine } from '../../../src/node/server/recovery/history.ts';
+import { isLedgerRecord, Ledger } from '../../../src/node/server/recovery/ledger.ts';
 import type { Folder } from '../../../src/node/server/simulation/machines.ts';
 import { electors } from '../../../src/replica/elections.ts';
 import type { Random } from '../../../src/replica/random.ts';

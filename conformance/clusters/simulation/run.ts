@@ -1,6 +1,6 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import type { GroupStatus } from '../../../src/node/server/server.ts';
+import type { GroupStatus } from '../../../src/node/server/contract/server.ts';
 import { FAULT_KINDS, type FaultKind, NOISES } from '../../../src/node/server/simulation/faults.ts';
 import { DiskFault, type Machines } from '../../../src/node/server/simulation/machines.ts';
 import { realTimers, type World } from '../../../src/node/server/world/world.ts';

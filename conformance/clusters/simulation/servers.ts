@@ -1,8 +1,8 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import { assert, insert, read, type Tagged, type Taken } from '../../../src/core/index.ts';
-import type { Application } from '../../../src/node/server/application.ts';
+import type { Application } from '../../../src/node/server/contract/application.ts';
+import type { Settings } from '../../../src/node/server/contract/server.ts';
 import { configFor, createEmbedded } from '../../../src/node/server/create-server.ts';
-import type { Settings } from '../../../src/node/server/server.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { NewVoters, ReadAt, ReplicaEvent, Runnable } from '../../../src/replica/contract/runnable.ts';

@@ -1,5 +1,5 @@
 /** Every setting of a running server, and whether the models must give different servers different values of it. */
-import type { Settings } from '../../../src/node/server/server.ts';
+import type { Settings } from '../../../src/node/server/contract/server.ts';
 import type { RawNodeOptions } from '../../../src/replica/index.ts';
 
 const AGREED = 'all servers must have the same value';

@@ -1,4 +1,4 @@
-import type { Change, Server } from '../../../src/node/server/server.ts';
+import type { Change, Server } from '../../../src/node/server/contract/server.ts';
 import type { Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { NewVoters, View } from '../../../src/replica/contract/runnable.ts';

@@ -5,8 +5,8 @@
 
 import type { Operation } from '../../../conformance/clusters/linearizability/index.ts';
 import type { Tagged } from '../../../src/core/index.ts';
+import type { Change, Result, Server, Settings } from '../../../src/node/server/contract/server.ts';
 import { createServer } from '../../../src/node/server/create-server.ts';
-import type { Change, Result, Server, Settings } from '../../../src/node/server/server.ts';
 import { Faults, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
 import { CALM, Machines } from '../../../src/node/server/simulation/machines.ts';
 import type { World } from '../../../src/node/server/world/world.ts';

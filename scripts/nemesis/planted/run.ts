@@ -67,7 +67,7 @@ export const planted: readonly Planted[] = [
     id: 'twice',
     title: 'a command that is asked for again is executed again',
     why: 'Whoever asks again does so because an answer was lost, and the command may have been executed.',
-    file: 'src/node/server/state-machine.ts',
+    file: 'src/node/server/state/state-machine.ts',
     in: 'configOf',
     find: 'filters: true',
     replace: 'filters: false',

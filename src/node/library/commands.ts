@@ -1,5 +1,5 @@
-import type { Withdraw } from '../server/gateway.ts';
-import type { Result } from '../server/server.ts';
+import type { Result } from '../server/contract/server.ts';
+import type { Withdraw } from '../server/requests/gateway.ts';
 import type { Outcome } from './machine.ts';
 import type { Encoding, Sender } from './sender.ts';
 

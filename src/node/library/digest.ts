@@ -1,9 +1,9 @@
 import { crc32 } from 'node:zlib';
 import { asRecord } from '../../core/assert.ts';
 import type { Digest } from '../server/digests/digester.ts';
-import { isPlain, keysOf, MAX_DEPTH } from '../server/json.ts';
-import { isSortedMap, rootOf } from '../server/sorted-map.ts';
-import { childOf, type Tree } from '../server/sorted-tree.ts';
+import { isPlain, keysOf, MAX_DEPTH } from '../server/values/json.ts';
+import { isSortedMap, rootOf } from '../server/values/sorted-map.ts';
+import { childOf, type Tree } from '../server/values/sorted-tree.ts';
 import type { Steps } from '../server/world/steps.ts';
 
 /** Hashes JSON data to 32 bits, regardless of the order of keys. Members store and exchange these hashes, so the function must not change. */

@@ -1,4 +1,4 @@
-import type { Fault } from '../server/json.ts';
+import type { Fault } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 
 /** The base class of the errors with which a member's calls fail. */

@@ -1,7 +1,7 @@
 import { asGiven } from '../../core/assert.ts';
-import { UnreadableError } from '../server/application.ts';
-import { cloneJson, frozenCopy, isPlain } from '../server/json.ts';
-import { OptionError } from '../server/options.ts';
+import { UnreadableError } from '../server/contract/application.ts';
+import { OptionError } from '../server/contract/options.ts';
+import { cloneJson, frozenCopy, isPlain } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { type Box, type Codec, type Machine, reloaded } from './machine.ts';
 

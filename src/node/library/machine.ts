@@ -1,5 +1,5 @@
 import { asGiven } from '../../core/assert.ts';
-import { type Copied, cloneJson, type Fault, firstDifference, frozenCopy, jsonCopy } from '../server/json.ts';
+import { type Copied, cloneJson, type Fault, firstDifference, frozenCopy, jsonCopy } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { InvalidValueError, RejectedError } from './errors.ts';

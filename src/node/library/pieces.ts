@@ -1,8 +1,8 @@
 import { asRecord } from '../../core/assert.ts';
-import type { Loader } from '../server/application.ts';
-import { freezeJson, isPlain, jsonFault, keysOf, MAX_DEPTH, setField } from '../server/json.ts';
-import { isSortedMap, mapOf } from '../server/sorted-map.ts';
-import { TreeBuilder } from '../server/sorted-tree.ts';
+import type { Loader } from '../server/contract/application.ts';
+import { freezeJson, isPlain, jsonFault, keysOf, MAX_DEPTH, setField } from '../server/values/json.ts';
+import { isSortedMap, mapOf } from '../server/values/sorted-map.ts';
+import { TreeBuilder } from '../server/values/sorted-tree.ts';
 
 /**
  * Splits JSON data of any shape into pieces, and joins the pieces again. The data becomes a flat sequence of tokens, which can be cut anywhere:

@@ -1,7 +1,7 @@
 import { assert } from '../../core/index.ts';
-import { type EmbeddedApplication, loadAll } from '../server/application.ts';
+import { type EmbeddedApplication, loadAll } from '../server/contract/application.ts';
 import type { Digest, Digester } from '../server/digests/digester.ts';
-import { cloneJson, firstDifference } from '../server/json.ts';
+import { cloneJson, firstDifference } from '../server/values/json.ts';
 import { runAll, type Steps } from '../server/world/steps.ts';
 import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
 import { digestOf, mix } from './digest.ts';

@@ -1,10 +1,10 @@
 import { asGiven } from '../../core/assert.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName } from '../../replica/protocols/index.ts';
-import { isAddress } from '../server/directory.ts';
+import { OptionError, type ServerOptions } from '../server/contract/options.ts';
 import { StoreError } from '../server/disk/identity.ts';
-import { eventLog, printWarnings } from '../server/events.ts';
-import { OptionError, type ServerOptions } from '../server/options.ts';
+import { isAddress } from '../server/membership/directory.ts';
+import { eventLog, printWarnings } from '../server/monitoring/events.ts';
 import { startEmbedded } from '../server/start.ts';
 import type { Certificates } from '../server/tcp/peers.ts';
 import { defined } from '../server/world/fields.ts';

@@ -1,11 +1,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { asGiven } from '../../core/assert.ts';
-import { UnreadableError } from '../server/application.ts';
-import { ChunkError } from '../server/chunks/chunks.ts';
+import { UnreadableError } from '../server/contract/application.ts';
+import { OptionError } from '../server/contract/options.ts';
 import { checkRestorable } from '../server/disk/data-folder.ts';
 import { StoreError } from '../server/disk/identity.ts';
-import { OptionError } from '../server/options.ts';
-import { type Salvaged, salvage } from '../server/salvage.ts';
+import { type Salvaged, salvage } from '../server/recovery/salvage.ts';
+import { ChunkError } from '../server/snapshots/chunks.ts';
 import type { Apply, Box, Inferred, Machine, Next, ResultOf } from './machine.ts';
 import type { Member } from './member.ts';
 import { type Prepared, prepare } from './prepare.ts';

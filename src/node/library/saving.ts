@@ -1,8 +1,8 @@
 import { asGiven } from '../../core/assert.ts';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
-import type { Loader } from '../server/application.ts';
-import { frozenCopy } from '../server/json.ts';
+import type { Loader } from '../server/contract/application.ts';
+import { frozenCopy } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { withFields } from '../server/world/fields.ts';
 import { InvalidValueError } from './errors.ts';

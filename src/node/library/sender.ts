@@ -1,8 +1,8 @@
 import { assert } from '../../core/index.ts';
+import type { Result } from '../server/contract/server.ts';
 import type { LockstepServer } from '../server/create-server.ts';
-import type { Withdraw } from '../server/gateway.ts';
-import type { Fault } from '../server/json.ts';
-import type { Result } from '../server/server.ts';
+import type { Withdraw } from '../server/requests/gateway.ts';
+import type { Fault } from '../server/values/json.ts';
 import { type Batch, batchOf } from './batch.ts';
 import { InvalidValueError } from './errors.ts';
 import { type Box, type Codec, encoded, type Outcome, tooLong } from './machine.ts';

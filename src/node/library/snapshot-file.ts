@@ -4,10 +4,10 @@ import { createInterface } from 'node:readline';
 import { finished } from 'node:stream/promises';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
-import type { Loader } from '../server/application.ts';
+import type { Loader } from '../server/contract/application.ts';
 import { fillFile } from '../server/disk/files.ts';
 import { StoreError } from '../server/disk/identity.ts';
-import type { Salvaged } from '../server/salvage.ts';
+import type { Salvaged } from '../server/recovery/salvage.ts';
 
 /** An exported snapshot, as lines of JSON: a header, the pieces of the state, and a checksum. Every later release must be able to read it. */
 

@@ -1,11 +1,11 @@
 import { setImmediate as yieldToCallers } from 'node:timers/promises';
 import { asGiven } from '../../core/assert.ts';
 import { type ProtocolName, withProtocol } from '../../replica/protocols/index.ts';
+import { OptionError, settingsFor } from '../server/contract/options.ts';
 import { createEmbedded } from '../server/create-server.ts';
 import { DivergenceError } from '../server/digests/digester.ts';
-import { anyDifference } from '../server/json.ts';
-import { OptionError, settingsFor } from '../server/options.ts';
 import { Machines } from '../server/simulation/machines.ts';
+import { anyDifference } from '../server/values/json.ts';
 import type { World } from '../server/world/world.ts';
 import { InvalidValueError } from './errors.ts';
 import { type Apply, encoded, type Inferred, type Machine, type Next, type ResultOf, reloaded } from './machine.ts';

@@ -1,5 +1,5 @@
 import { asGiven, asRecord } from '../../core/assert.ts';
-import { isSortedMap, mapOf, rootOf } from '../server/sorted-map.ts';
+import { isSortedMap, mapOf, rootOf } from '../server/values/sorted-map.ts';
 
 /** Writable copies of frozen states. Each list or object is copied when it is first read, so the parts that nobody reads cost nothing. */
 export class Thawed {

@@ -1,10 +1,10 @@
 import { isMember } from '../../replica/outsiders.ts';
+import { addressOf, type ServerOptions } from './contract/options.ts';
 import type { LockstepServer } from './create-server.ts';
-import { Directory } from './directory.ts';
 import type { DataFolder } from './disk/data-folder.ts';
 import { StoreError } from './disk/identity.ts';
-import type { Emit } from './events.ts';
-import { addressOf, type ServerOptions } from './options.ts';
+import { Directory } from './membership/directory.ts';
+import type { Emit } from './monitoring/events.ts';
 import { keyFrom } from './tcp/frames.ts';
 import type { Party } from './tcp/handshake.ts';
 import { Peers, RefusedError } from './tcp/peers.ts';

@@ -1,8 +1,8 @@
-import type { Control, Controlled } from './control.ts';
-import type { Emit } from './events.ts';
-import { STOPPING } from './gateway.ts';
-import type { Server } from './server.ts';
-import { type Clock, sleep, until } from './waiting.ts';
+import type { Server } from './contract/server.ts';
+import type { Control, Controlled } from './monitoring/control.ts';
+import type { Emit } from './monitoring/events.ts';
+import { STOPPING } from './requests/gateway.ts';
+import { type Clock, sleep, until } from './world/waiting.ts';
 
 /** The steps before a server exits on request: it finishes the operations that it has accepted, and then hands over leadership. */
 

@@ -1,13 +1,13 @@
 import { asGiven } from '../../core/assert.ts';
-import { type Application, whyNotSend } from './application.ts';
-import type { Cuts } from './consistent-cuts.ts';
-import type { Control } from './control.ts';
-import type { Group } from './group.ts';
-import type { Membership } from './membership.ts';
-import type { Reports } from './reports.ts';
-import type { Rollbacks } from './rollbacks.ts';
-import type { Settings } from './server.ts';
-import type { Versions } from './versions.ts';
+import { type Application, whyNotSend } from './contract/application.ts';
+import type { Settings } from './contract/server.ts';
+import type { Membership } from './membership/membership.ts';
+import type { Control } from './monitoring/control.ts';
+import type { Reports } from './monitoring/reports.ts';
+import type { Rollbacks } from './recovery/rollbacks.ts';
+import type { Cuts } from './requests/consistent-cuts.ts';
+import type { Group } from './requests/group.ts';
+import type { Versions } from './upgrades/versions.ts';
 import type { Envelope } from './world/envelope.ts';
 import type { World } from './world/world.ts';
 

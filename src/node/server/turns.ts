@@ -1,10 +1,10 @@
 import { assert } from '../../core/index.ts';
 import type { View } from '../../replica/contract/runnable.ts';
 import { DivergedError } from '../../replica/diverged.ts';
-import { ApplyError, UnreadableError } from './application.ts';
-import { ChunkError, DiskError } from './chunks/chunks.ts';
+import { ApplyError, UnreadableError } from './contract/application.ts';
 import { DivergenceError } from './digests/digester.ts';
 import type { Components, Router } from './router.ts';
+import { ChunkError, DiskError } from './snapshots/chunks.ts';
 import type { Envelope } from './world/envelope.ts';
 import type { Cancel, Change } from './world/world.ts';
 

@@ -1,8 +1,8 @@
 import { createServer, type Socket } from 'node:net';
-import { STOPPING } from '../server/gateway.ts';
-import type { GroupStatus, Status } from '../server/server.ts';
+import type { GroupStatus, Status } from '../server/contract/server.ts';
+import { STOPPING } from '../server/requests/gateway.ts';
 import { listen } from '../server/tcp/listen.ts';
-import { until } from '../server/waiting.ts';
+import { until } from '../server/world/waiting.ts';
 import { LAST_ANSWERS, type Listening, untilQuiet } from './access/port.ts';
 import type { Access } from './access/users.ts';
 import { REDIS_VERSION } from './resp/client-commands.ts';

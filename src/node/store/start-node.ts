@@ -1,5 +1,5 @@
-import { OptionError, type ServerOptions } from '../server/options.ts';
-import { checkVoters } from '../server/readiness.ts';
+import { OptionError, type ServerOptions } from '../server/contract/options.ts';
+import { checkVoters } from '../server/monitoring/readiness.ts';
 import { published, type RunningServer, startEmbedded } from '../server/start.ts';
 import { checkHost, type Listening } from './access/port.ts';
 import { type Access, accessBy, accessOf } from './access/users.ts';

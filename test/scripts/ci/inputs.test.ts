@@ -64,7 +64,7 @@ describe('the inputs of a slow test', () => {
     ["run(['conform', 'paxos'])", 'src/paxos/actions.ts'],
     ["run(['conform', 'storage/page-store'])", 'src/storage/index.ts'],
     ["run(['simulate'])", 'src/raft/actions.ts'],
-    ["run(['cluster'])", 'src/node/server/group.ts'],
+    ["run(['cluster'])", 'src/node/server/requests/group.ts'],
     ["run(['validate', 'logs'])", 'spec/pull-raft/TracePullRaft.tla'],
     ["run(['explore'])", 'conformance/explorer/page/main.tsx'],
     ["read('docs/cli.md')", 'docs/cli.md'],

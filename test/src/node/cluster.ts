@@ -1,8 +1,8 @@
 /** Runs a few servers in one thread, on a simulated clock. Faults happen only when a test injects them. */
 import type { Tagged } from '../../../src/core/index.ts';
-import type { Application } from '../../../src/node/server/application.ts';
+import type { Application } from '../../../src/node/server/contract/application.ts';
+import type { Result, Server, Settings } from '../../../src/node/server/contract/server.ts';
 import { type Cutting, createServer } from '../../../src/node/server/create-server.ts';
-import type { Result, Server, Settings } from '../../../src/node/server/server.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { Change, Key, World } from '../../../src/node/server/world/world.ts';
 import type { Runnable } from '../../../src/replica/contract/runnable.ts';

@@ -1,7 +1,7 @@
 import { read } from '../../../../src/core/index.ts';
-import { chunksOf, decodeManifest } from '../../../../src/node/server/chunks/manifest.ts';
-import { anyDifference } from '../../../../src/node/server/json.ts';
 import type { DiskContents } from '../../../../src/node/server/simulation/machines.ts';
+import { chunksOf, decodeManifest } from '../../../../src/node/server/snapshots/manifest.ts';
+import { anyDifference } from '../../../../src/node/server/values/json.ts';
 import type { Stored } from '../../../../src/replica/contract/runnable.ts';
 import type { Key } from '../../../../src/replica/records.ts';
 

@@ -1,8 +1,8 @@
-import type { EmbeddedApplication } from '../../../../src/node/server/application.ts';
-import { decodeBatch } from '../../../../src/node/server/batch.ts';
-import { anyDifference } from '../../../../src/node/server/json.ts';
-import type { Counted } from '../../../../src/node/server/snapshot-format.ts';
-import { Replicated } from '../../../../src/node/server/state-machine.ts';
+import type { EmbeddedApplication } from '../../../../src/node/server/contract/application.ts';
+import { decodeBatch } from '../../../../src/node/server/state/batch.ts';
+import type { Counted } from '../../../../src/node/server/state/snapshot-format.ts';
+import { Replicated } from '../../../../src/node/server/state/state-machine.ts';
+import { anyDifference } from '../../../../src/node/server/values/json.ts';
 import { isSameData } from './disk.ts';
 import { ensure, type Findings } from './findings.ts';
 import type { ReadRounds } from './reads.ts';

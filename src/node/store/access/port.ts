@@ -1,6 +1,6 @@
-import { isLoopback, OptionError } from '../../server/options.ts';
-import type { Limit } from '../../server/resources.ts';
-import { until } from '../../server/waiting.ts';
+import { isLoopback, OptionError } from '../../server/contract/options.ts';
+import type { Limit } from '../../server/monitoring/resources.ts';
+import { until } from '../../server/world/waiting.ts';
 
 /** A port on which the store serves clients. */
 export interface Listening {

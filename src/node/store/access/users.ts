@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { OptionError } from '../../server/options.ts';
+import { OptionError } from '../../server/contract/options.ts';
 import { matcher } from '../parsing/pattern.ts';
 import { CATEGORIES, categoriesOf } from './categories.ts';
 

@@ -1,5 +1,5 @@
-import type { Verdict } from '../../server/readiness.ts';
-import type { GroupStatus } from '../../server/server.ts';
+import type { GroupStatus } from '../../server/contract/server.ts';
+import type { Verdict } from '../../server/monitoring/readiness.ts';
 import type { StoreServer } from '../kv/key-store.ts';
 import type { StoreOp } from '../kv/operations.ts';
 import type { Answer } from './requests.ts';

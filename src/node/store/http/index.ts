@@ -1,11 +1,11 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Cutting } from '../../server/create-server.ts';
-import { STOPPING } from '../../server/gateway.ts';
-import type { Latencies } from '../../server/histogram.ts';
-import type { Verdict } from '../../server/readiness.ts';
+import type { Latencies } from '../../server/monitoring/histogram.ts';
+import type { Verdict } from '../../server/monitoring/readiness.ts';
+import { STOPPING } from '../../server/requests/gateway.ts';
 import { listen } from '../../server/tcp/listen.ts';
-import { until } from '../../server/waiting.ts';
 import { messageOf } from '../../server/world/errors.ts';
+import { until } from '../../server/world/waiting.ts';
 import { LAST_ANSWERS, type Listening, untilQuiet } from '../access/port.ts';
 import type { Access } from '../access/users.ts';
 import { LONGEST_LINE } from '../backup/backup.ts';

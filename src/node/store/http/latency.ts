@@ -1,4 +1,4 @@
-import { BOUNDS, Histogram, type Latencies } from '../../server/histogram.ts';
+import { BOUNDS, Histogram, type Latencies } from '../../server/monitoring/histogram.ts';
 import type { StoreServer } from '../kv/key-store.ts';
 
 /** Measures the latency of a server's operations. */

@@ -1,6 +1,6 @@
 import type { Role } from '../../../replica/contract/runnable.ts';
-import { BOUNDS, type Latencies } from '../../server/histogram.ts';
-import type { GroupStatus, SnapshotStatus, Status } from '../../server/server.ts';
+import type { GroupStatus, SnapshotStatus, Status } from '../../server/contract/server.ts';
+import { BOUNDS, type Latencies } from '../../server/monitoring/histogram.ts';
 import type { NodeOverview } from './overview.ts';
 
 /** A node's metrics for Prometheus. */

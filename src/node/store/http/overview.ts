@@ -1,5 +1,5 @@
-import { Histogram, type Latencies } from '../../server/histogram.ts';
-import type { GroupOverview, Overview } from '../../server/monitor.ts';
+import { Histogram, type Latencies } from '../../server/monitoring/histogram.ts';
+import type { GroupOverview, Overview } from '../../server/monitoring/monitor.ts';
 import type { Started } from '../../server/start.ts';
 import type { Store } from '../kv/data/store.ts';
 import type { KvResponse, StoreOp } from '../kv/operations.ts';

@@ -1,4 +1,4 @@
-import type { LogFormats } from '../../server/application.ts';
+import type { LogFormats } from '../../server/contract/application.ts';
 import type { Store } from './data/store.ts';
 import { decode, type StoreOp } from './operations.ts';
 

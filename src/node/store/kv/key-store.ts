@@ -1,5 +1,5 @@
-import { type Application, loadAll } from '../../server/application.ts';
-import type { Result, Server } from '../../server/server.ts';
+import { type Application, loadAll } from '../../server/contract/application.ts';
+import type { Result, Server } from '../../server/contract/server.ts';
 import { keyFilter } from '../parsing/pattern.ts';
 import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './basic-operations.ts';
 import { TOO_LONG } from './commands/call.ts';

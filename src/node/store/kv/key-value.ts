@@ -1,5 +1,5 @@
 import { Map as ImmutableMap } from 'immutable';
-import { type Application, type Loader, loadAll } from '../../server/application.ts';
+import { type Application, type Loader, loadAll } from '../../server/contract/application.ts';
 import { type Executed, executeOne, executePipeline, executeTransaction } from './basic-operations.ts';
 import {
   decode,

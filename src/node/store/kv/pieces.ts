@@ -1,5 +1,5 @@
 import { propertiesOf } from '../../../core/assert.ts';
-import type { Loader } from '../../server/application.ts';
+import type { Loader } from '../../server/contract/application.ts';
 import { decodePart, partsOf, withPart } from './commands/serialize.ts';
 import { StoreBuilder } from './data/builder.ts';
 import { entriesInPage, type FlatPage, flattened, type Page, unflattened } from './data/page.ts';

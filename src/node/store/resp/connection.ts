@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { STOPPING } from '../../server/gateway.ts';
-import type { Result } from '../../server/server.ts';
+import type { Result } from '../../server/contract/server.ts';
+import { STOPPING } from '../../server/requests/gateway.ts';
 import {
   type KeyResponse,
   type KvResponse,

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Result } from '../../server/server.ts';
+import type { Result } from '../../server/contract/server.ts';
 import type { Store } from '../kv/data/store.ts';
 import { submit } from '../kv/key-store.ts';
 import { MAX_SCAN, type ScanOp, type StoreKeyOp } from '../kv/operations.ts';

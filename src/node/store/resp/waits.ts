@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Result } from '../../server/contract/server.ts';
 import type { Cutting } from '../../server/create-server.ts';
-import type { Result } from '../../server/server.ts';
 import { decodeSaid } from '../kv/commands/call.ts';
 import { NEVER, type Store, type Value } from '../kv/data/store.ts';
 import type { StructureType } from '../kv/data/types.ts';

@@ -2,9 +2,9 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { Sender } from '../../../../src/node/library/sender.ts';
-import { Directory } from '../../../../src/node/server/directory.ts';
+import { Directory } from '../../../../src/node/server/membership/directory.ts';
 import { Machines } from '../../../../src/node/server/simulation/machines.ts';
-import { Versions } from '../../../../src/node/server/versions.ts';
+import { Versions } from '../../../../src/node/server/upgrades/versions.ts';
 import { keyStore } from '../../../../src/node/store/kv/key-store.ts';
 import { Config } from '../../../../src/raft/log.ts';
 import { AnswerReads } from '../../../../src/raft/reads.ts';

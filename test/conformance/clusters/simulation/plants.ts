@@ -1,7 +1,7 @@
 /** Bugs modelled on real systems. Each wraps a server's protocol or its environment. */
 import type { Plant } from '../../../../conformance/clusters/simulation/servers.ts';
 import { propertiesOf } from '../../../../src/core/assert.ts';
-import { readGreeting } from '../../../../src/node/server/rollback/greeting.ts';
+import { readGreeting } from '../../../../src/node/server/recovery/greeting.ts';
 import type { Envelope } from '../../../../src/node/server/world/envelope.ts';
 
 /** The disk reports a write before it is durable, so a crash can undo changes that were already acknowledged. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { type MemberOptions, PROTOCOLS, replicate, restore } from '../../../../src/node/library/index.ts';
-import type { ServerOptions } from '../../../../src/node/server/options.ts';
+import type { ServerOptions } from '../../../../src/node/server/contract/options.ts';
 import { startServer } from '../../../../src/node/server/start.ts';
 import { counters } from '../cluster.ts';
 import { useLoopClock } from '../loop-clock.ts';

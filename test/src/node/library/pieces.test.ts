@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import type { Codec } from '../../../../src/node/library/machine.ts';
 import { Joiner, split } from '../../../../src/node/library/pieces.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';
-import { cloneJson, frozenCopy, MAX_DEPTH } from '../../../../src/node/server/json.ts';
-import { SortedMap } from '../../../../src/node/server/sorted-map.ts';
+import { cloneJson, frozenCopy, MAX_DEPTH } from '../../../../src/node/server/values/json.ts';
+import { SortedMap } from '../../../../src/node/server/values/sorted-map.ts';
 import '../../../seed.ts';
 
 const again = (x: unknown): unknown => JSON.parse(JSON.stringify(x));

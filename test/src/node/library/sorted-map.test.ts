@@ -4,7 +4,7 @@ import { digestOf } from '../../../../src/node/library/digest.ts';
 import { createTestCluster, PROTOCOLS, RejectedError, SortedMap } from '../../../../src/node/library/index.ts';
 import { Joiner, split } from '../../../../src/node/library/pieces.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';
-import { anyDifference, frozenCopy, MAX_DEPTH } from '../../../../src/node/server/json.ts';
+import { anyDifference, frozenCopy, MAX_DEPTH } from '../../../../src/node/server/values/json.ts';
 import { runAll } from '../../../../src/node/server/world/steps.ts';
 import { answersOf, NAMES, restart } from './changes.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Result } from '../../../../src/node/server/server.ts';
+import type { Result } from '../../../../src/node/server/contract/server.ts';
 import type { View } from '../../../../src/replica/contract/runnable.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';
 import { type TestCluster, threeServers } from '../cluster.ts';

@@ -1,9 +1,9 @@
 /** A test cluster with access to what a planned stop and the readiness check use. Its clock also drives their promises. */
 
+import type { Result, Settings } from '../../../../src/node/server/contract/server.ts';
 import type { LockstepServer } from '../../../../src/node/server/create-server.ts';
-import type { ServerEvent } from '../../../../src/node/server/events.ts';
+import type { ServerEvent } from '../../../../src/node/server/monitoring/events.ts';
 import { prepareStop } from '../../../../src/node/server/planned-stop.ts';
-import type { Result, Settings } from '../../../../src/node/server/server.ts';
 import { type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { type Add, type Counters, NAMES, type TestCluster, threeServers } from '../cluster.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { STOPPING } from '../../../../src/node/server/gateway.ts';
+import { STOPPING } from '../../../../src/node/server/requests/gateway.ts';
 import { PROTOCOLS } from '../../../../src/replica/protocols/index.ts';
 import { ask, NAMES } from '../cluster.ts';
 import { KEYS, Operated } from './operated.ts';

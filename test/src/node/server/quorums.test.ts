@@ -1,6 +1,6 @@
 /** Tests MultiPaxos with different quorum sizes for its two phases. */
 import { expect, it } from 'vitest';
-import type { Result } from '../../../../src/node/server/server.ts';
+import type { Result } from '../../../../src/node/server/contract/server.ts';
 import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { type TestCluster, threeServers } from '../cluster.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Result, Settings } from '../../../../src/node/server/server.ts';
+import type { Result, Settings } from '../../../../src/node/server/contract/server.ts';
 import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
-import { boundariesFor, checkOptions } from '../../../../src/node/server/options.ts';
+import { boundariesFor, checkOptions } from '../../../../src/node/server/contract/options.ts';
 import { startEmbedded } from '../../../../src/node/server/start.ts';
 import { checkHost } from '../../../../src/node/store/access/port.ts';
 import type { KvOp, KvResponse } from '../../../../src/node/store/kv/operations.ts';

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { registerBackup, registerRestore } from '../../../../conformance/cli/commands/backup.ts';
 import { contents } from '../../../../conformance/clusters/index.ts';
 import { asGiven, propertiesOf } from '../../../../src/core/assert.ts';
-import type { Result } from '../../../../src/node/server/server.ts';
+import type { Result } from '../../../../src/node/server/contract/server.ts';
 import { readBackup } from '../../../../src/node/store/backup/backup.ts';
 import type { KvOp, KvResponse } from '../../../../src/node/store/kv/operations.ts';
 import { startNode } from '../../../../src/node/store/start-node.ts';

@@ -1,7 +1,7 @@
 /** Keys expire by the leader's clock, and never reappear under a later leader. */
 import { describe, expect, it } from 'vitest';
+import type { Server } from '../../../../src/node/server/contract/server.ts';
 import { createServer } from '../../../../src/node/server/create-server.ts';
-import type { Server } from '../../../../src/node/server/server.ts';
 import { Faults, planOf } from '../../../../src/node/server/simulation/faults.ts';
 import { Machines } from '../../../../src/node/server/simulation/machines.ts';
 import type { World } from '../../../../src/node/server/world/world.ts';

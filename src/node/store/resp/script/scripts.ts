@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Result as Submitted } from '../../../server/server.ts';
+import type { Result as Submitted } from '../../../server/contract/server.ts';
 import { messageOf } from '../../../server/world/errors.ts';
 import { Store } from '../../kv/data/store.ts';
 import { submit } from '../../kv/key-store.ts';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { asGiven } from '../../../../../src/core/assert.ts';
-import { type CutParts, Cuts } from '../../../../../src/node/server/consistent-cuts.ts';
+import { type CutParts, Cuts } from '../../../../../src/node/server/requests/consistent-cuts.ts';
 
 type Action =
   | { readonly type: 'Take' }
@@ -118,7 +118,7 @@ class TwoServers {
 
 const binding = liveBinding<TwoServers, Action, { readonly Lengths: readonly number[] }>({
   spec: 'spec/store/MCConsistentCuts.tla',
-  source: 'src/node/server/consistent-cuts.ts#Cut',
+  source: 'src/node/server/requests/consistent-cuts.ts#Cut',
   models: [
     { name: 'one', config: 'models/MCConsistentCuts_one.cfg' },
     { name: 'two', config: 'MCConsistentCuts.cfg' },

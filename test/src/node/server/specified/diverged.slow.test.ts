@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
-import { Ledger } from '../../../../../src/node/server/rollback/ledger.ts';
+import { Ledger } from '../../../../../src/node/server/recovery/ledger.ts';
 import { DivergedError } from '../../../../../src/replica/diverged.ts';
 import { NAMES } from '../../cluster.ts';
 import { LoneReplica } from './lone-replica.ts';

@@ -1,8 +1,8 @@
 /** Runs two real replica loops with drifting clocks and pauses, and validates their leases and promises against the specification. */
 import { expect, it } from 'vitest';
 import { asGiven } from '../../../../../src/core/assert.ts';
+import type { Settings } from '../../../../../src/node/server/contract/server.ts';
 import { configFor } from '../../../../../src/node/server/create-server.ts';
-import type { Settings } from '../../../../../src/node/server/server.ts';
 import type { RaftState } from '../../../../../src/raft/index.ts';
 import { Loop, type Message, type Turn } from '../../../../../src/replica/loop.ts';
 import { raft } from '../../../../../src/replica/protocols/raft.ts';

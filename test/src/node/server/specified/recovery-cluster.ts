@@ -1,6 +1,6 @@
 /** Drives the real recovery code of three servers over an arbitrary protocol, and logs the steps of spec/recovery/Recovery.tla. */
 import { expect } from 'vitest';
-import { Rollbacks } from '../../../../../src/node/server/rollbacks.ts';
+import { Rollbacks } from '../../../../../src/node/server/recovery/rollbacks.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
 import type { Key } from '../../../../../src/node/server/world/world.ts';
 import { type Limits, NO_LIMITS } from '../../../../../src/replica/limits.ts';

@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
-import { examine } from '../../../../../src/node/server/rollback/history.ts';
-import { Ledger } from '../../../../../src/node/server/rollback/ledger.ts';
-import { type Answer, recoveryOf } from '../../../../../src/node/server/rollback/recovery.ts';
+import { examine } from '../../../../../src/node/server/recovery/history.ts';
+import { Ledger } from '../../../../../src/node/server/recovery/ledger.ts';
+import { type Answer, recoveryOf } from '../../../../../src/node/server/recovery/recovery.ts';
 import type { Terms } from '../../../../../src/replica/contract/runnable.ts';
 import type { Limits } from '../../../../../src/replica/limits.ts';
 import { Loop } from '../../../../../src/replica/loop.ts';

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { asGiven } from '../../../../../src/core/assert.ts';
-import type { Application } from '../../../../../src/node/server/application.ts';
-import { encodeBatch, encodeEntry } from '../../../../../src/node/server/batch.ts';
-import { replay } from '../../../../../src/node/server/salvage.ts';
-import { Replicated } from '../../../../../src/node/server/state-machine.ts';
+import type { Application } from '../../../../../src/node/server/contract/application.ts';
+import { replay } from '../../../../../src/node/server/recovery/salvage.ts';
+import { encodeBatch, encodeEntry } from '../../../../../src/node/server/state/batch.ts';
+import { Replicated } from '../../../../../src/node/server/state/state-machine.ts';
 import { runAll } from '../../../../../src/node/server/world/steps.ts';
 
 const [GAP, REGISTER] = [-1, 0];
@@ -44,7 +44,7 @@ function restored({ log, commit, MayHaveGaps }: Survivor): readonly number[] {
 
 const binding = liveBinding<Survivor, Action, Constants>({
   spec: 'spec/store/MCSalvage.tla',
-  source: 'src/node/server/salvage.ts#replay',
+  source: 'src/node/server/recovery/salvage.ts#replay',
   models: [
     { name: 'gaps', config: 'MCSalvage.cfg' },
     { name: 'raft', config: 'models/MCSalvage_raft.cfg' },

@@ -1,8 +1,8 @@
 /** Records a real server's snapshots as steps of spec/storage/ServerSnapshots.tla. It only observes, partly through private members. */
 import { expect } from 'vitest';
-import { type Chunk, decodeManifest, endOf, type Files, type Manifest } from '../../../../../src/node/server/chunks/manifest.ts';
-import type { ChunkWriter } from '../../../../../src/node/server/chunks/writer.ts';
-import type { Group } from '../../../../../src/node/server/group.ts';
+import type { Group } from '../../../../../src/node/server/requests/group.ts';
+import { type Chunk, decodeManifest, endOf, type Files, type Manifest } from '../../../../../src/node/server/snapshots/manifest.ts';
+import type { ChunkWriter } from '../../../../../src/node/server/snapshots/writer.ts';
 import type { Change } from '../../../../../src/node/server/world/world.ts';
 import type { Add, Counters } from '../../cluster.ts';
 import type { Line } from './validate.ts';

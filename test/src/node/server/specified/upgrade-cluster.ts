@@ -3,9 +3,9 @@
  * today's server without log formats, reports and chunks.
  */
 import { expect, vi } from 'vitest';
-import { UnreadableError } from '../../../../../src/node/server/application.ts';
+import { UnreadableError } from '../../../../../src/node/server/contract/application.ts';
 import { createServer } from '../../../../../src/node/server/create-server.ts';
-import { isFormatRecord, type Versions } from '../../../../../src/node/server/versions.ts';
+import { isFormatRecord, type Versions } from '../../../../../src/node/server/upgrades/versions.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
 import type { ChunkStore, World } from '../../../../../src/node/server/world/world.ts';
 import { membersOf } from '../../../../../src/replica/elections.ts';

@@ -1,6 +1,6 @@
 /** Upgrades real servers under load, with a rollback, partitions and an old server that joins, and validates their steps. */
 import { expect, it } from 'vitest';
-import type { Change } from '../../../../../src/node/server/server.ts';
+import type { Change } from '../../../../../src/node/server/contract/server.ts';
 import { PROTOCOLS, type ProtocolName } from '../../../../../src/replica/protocols/index.ts';
 import { randomOf } from '../../../../../src/replica/random.ts';
 import { SEED } from '../../../../seed.ts';

@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { BOUNDS } from '../../../../../src/node/server/histogram.ts';
+import { BOUNDS } from '../../../../../src/node/server/monitoring/histogram.ts';
 import type { Listening } from '../../../../../src/node/store/access/port.ts';
 import { serveHttp } from '../../../../../src/node/store/http/index.ts';
 import { measured, quantile } from '../../../../../src/node/store/http/latency.ts';

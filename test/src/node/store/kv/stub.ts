@@ -1,5 +1,5 @@
+import type { Result, Server, Status } from '../../../../../src/node/server/contract/server.ts';
 import type { Cutting } from '../../../../../src/node/server/create-server.ts';
-import type { Result, Server, Status } from '../../../../../src/node/server/server.ts';
 import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import type { KvResponse, StoreOp } from '../../../../../src/node/store/kv/operations.ts';

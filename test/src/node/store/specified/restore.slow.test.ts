@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { Writer } from '../../../../../conformance/clusters/backup/client.ts';
 import { asGiven } from '../../../../../src/core/assert.ts';
-import type { Result } from '../../../../../src/node/server/server.ts';
+import type { Result } from '../../../../../src/node/server/contract/server.ts';
 import { restore } from '../../../../../src/node/store/http/operators.ts';
 import { itemsOf } from '../../../../../src/node/store/kv/data/sequence.ts';
 import type { List } from '../../../../../src/node/store/kv/data/types.ts';

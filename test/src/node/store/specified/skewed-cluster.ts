@@ -2,9 +2,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, vi } from 'vitest';
 import { asGiven } from '../../../../../src/core/assert.ts';
-import type { Group } from '../../../../../src/node/server/group.ts';
-import { LogClock } from '../../../../../src/node/server/leader.ts';
-import type { Replicated } from '../../../../../src/node/server/state-machine.ts';
+import type { Group } from '../../../../../src/node/server/requests/group.ts';
+import { LogClock } from '../../../../../src/node/server/requests/leader.ts';
+import type { Replicated } from '../../../../../src/node/server/state/state-machine.ts';
 import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import type { KvResponse, StoreOp } from '../../../../../src/node/store/kv/operations.ts';

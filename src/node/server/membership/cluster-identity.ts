@@ -1,0 +1,63 @@
+import { randomBytes } from 'node:crypto';
+import { read } from '../../../core/index.ts';
+import { createdAt } from '../disk/identity.ts';
+
+/** Decides whether two servers belong to the same cluster (docs/adr/0043-cluster-identity.md). */
+
+/** One server's knowledge of its cluster. */
+export interface Roster {
+  readonly name: string;
+  /** The cluster's id. A server has none until it has heard, directly or not, of a leader that supports ids. */
+  readonly clusterId: string | undefined;
+  /** The ids of the data folders, by server name, including the server's own. */
+  readonly folders: Readonly<Record<string, string>>;
+}
+
+/** Ids sort by the term of their creator. If a leader fails before anyone has learned its id, the next leader's id therefore prevails. */
+export function newClusterId(term: number): string {
+  return `${term.toString(16).padStart(14, '0')}-${randomBytes(12).toString('hex')}`;
+}
+
+const knows = ({ folders }: Roster, name: string): boolean => Object.hasOwn(folders, name);
+
+function agreeOn(name: string, a: Roster, b: Roster): boolean {
+  return knows(a, name) && read.peek(b.folders, name) === a.folders[name];
+}
+
+export function disagreeOn(name: string, a: Roster, b: Roster): boolean {
+  return knows(a, name) && knows(b, name) && !agreeOn(name, a, b);
+}
+
+export function isSameCluster(a: Roster, b: Roster, firstMembers: readonly string[]): boolean {
+  const haveIds = a.clusterId !== undefined && b.clusterId !== undefined;
+  if (haveIds && a.clusterId === b.clusterId) return true;
+  // An upgrade must not separate servers that have worked together.
+  if (agreeOn(a.name, a, b) && agreeOn(b.name, a, b)) return true;
+  // Each cluster began with a majority of its first members, and two majorities share a name.
+  if (firstMembers.some((name) => disagreeOn(name, a, b))) return false;
+  return !haveIds || Object.keys(a.folders).some((name) => agreeOn(name, a, b));
+}
+
+interface Circumstances {
+  /** Whether this server is the only first member, which asks nobody before it starts. */
+  readonly isFounder: boolean;
+  /** Whether the servers store addresses, as the library does. Only then can `isEdited` be true. */
+  readonly isOpen: boolean;
+  /** Whether the witness's options have a new address for this server, at which it may have found a stranger. */
+  readonly isEdited: boolean;
+  readonly hasSameSettings: boolean;
+}
+
+/** Whether the witness shows that this server's folder replaces a lost one. See `HasLostFolder` in spec/safeguards/ClusterIdentity.tla. */
+export function hasLostFolder(own: Roster, witness: Roster, { isFounder, isOpen, isEdited, hasSameSettings }: Circumstances): boolean {
+  if (!disagreeOn(own.name, own, witness)) return false;
+  const [created, remembered] = [createdAt(own.folders[own.name]), createdAt(witness.folders[own.name])];
+  // The settings may have been stored only in the lost folder.
+  if (isFounder && created > remembered && !isEdited && (isOpen || hasSameSettings)) return true;
+  // Common acquaintances would prove nothing, because an earlier release copies folder ids from any visitor.
+  const knowsNoThird = Object.keys(own.folders).every(
+    (name) => name === own.name || (name === witness.name && agreeOn(name, own, witness)),
+  );
+  // Age alone does not clear this server, because its clock may have been wrong.
+  return knowsNoThird && hasSameSettings && !(created < remembered && isEdited);
+}

@@ -1,0 +1,77 @@
+import { read } from '../../../core/index.ts';
+import type { GroupStatus, Settings } from '../contract/server.ts';
+import { type Envelope, NO_GROUP, type Send } from '../world/envelope.ts';
+import { withFields } from '../world/fields.ts';
+import type { World } from '../world/world.ts';
+
+/**
+ * Every server tells every other how far it is, a few times a second. Reports do not take part in consensus. Releases before 0.2.0 send none, and
+ * ignore them.
+ */
+
+/** A server's progress in one group. */
+type Position = Pick<GroupStatus, 'commit' | 'applied'>;
+
+/** Another server's latest report. */
+export interface Report {
+  /** When it arrived, by `World.now`. */
+  readonly at: number;
+  readonly groups: readonly Position[];
+}
+
+/** A report is sent with one of this many heartbeats. */
+const BEATS = 3;
+
+const readPositions = read.list(withFields({ commit: read.index, applied: read.index }));
+
+interface ReportParts {
+  readonly world: Pick<World, 'now'>;
+  /** The servers to report to. */
+  readonly others: () => readonly string[];
+  readonly positions: () => readonly Position[];
+  readonly send: Send;
+}
+
+export class Reports {
+  private readonly p: ReportParts;
+  private readonly latest: Map<string, Report> = new Map();
+  /** The servers that have reported since this one did. They get an answer, because a new member does not know yet who the others are. */
+  private readonly callers: Set<string> = new Set();
+  private beats = 0;
+
+  constructor(p: ReportParts) {
+    this.p = p;
+  }
+
+  /** Returns `undefined` if the server has sent no report since this one started. */
+  of(server: string): Report | undefined {
+    return this.latest.get(server);
+  }
+
+  /** Whether the server's latest report arrived within the time of two reports, or within an election timeout if that is longer. */
+  isRecent(server: string, { heartbeat, election }: Pick<Settings, 'heartbeat' | 'election'>): boolean {
+    const report = this.of(server);
+    return report !== undefined && this.p.world.now() - report.at < Math.max(election, 2 * BEATS * heartbeat);
+  }
+
+  /** Call it with each heartbeat. */
+  beat(): void {
+    if (this.beats++ % BEATS > 0) return;
+    const [groups, others] = [this.p.positions(), this.p.others()];
+    for (const to of new Set([...others, ...this.callers])) {
+      const report = { groups, ...(!others.includes(to) && { isAnswer: true }) };
+      this.p.send(to, { kind: 'refusal', group: NO_GROUP, client: '', report });
+    }
+    this.callers.clear();
+  }
+
+  /** Returns true if the envelope is a report. */
+  heard(from: string, envelope: Envelope): boolean {
+    if (envelope.kind !== 'refusal') return false;
+    const groups = readPositions(read.peek(envelope.report, 'groups'));
+    if (groups === undefined) return false;
+    this.latest.set(from, { at: this.p.world.now(), groups });
+    if (read.peek(envelope.report, 'isAnswer') !== true) this.callers.add(from);
+    return true;
+  }
+}

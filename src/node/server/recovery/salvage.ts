@@ -1,0 +1,97 @@
+import { type ProtocolName, protocolName, withProtocol } from '../../../replica/protocols/index.ts';
+import { openReplica, type Replica } from '../../../replica/replica.ts';
+import type { EmbeddedApplication } from '../contract/application.ts';
+import { settingsFor } from '../contract/options.ts';
+import { Journal } from '../digests/journal.ts';
+import { openDataFolder } from '../disk/data-folder.ts';
+import { readIdentity, StoreError } from '../disk/identity.ts';
+import { Chunks, type Guard } from '../snapshots/chunks.ts';
+import { load } from '../snapshots/loader.ts';
+import { decodeManifest } from '../snapshots/manifest.ts';
+import { Replicated } from '../state/state-machine.ts';
+import { runSlice, type Steps } from '../world/steps.ts';
+import { type ChunkStore, type Disk, realTimers, type World } from '../world/world.ts';
+
+/** Computes the state in the folder of a stopped server with one group, without asking other servers. */
+
+/** A state, and the name of the cluster that it comes from. */
+export interface Salvaged<V> {
+  readonly cluster: string;
+  readonly value: V;
+}
+
+/** The contents of a stopped server's disk, and the settings that they were written with. */
+export interface Remains {
+  readonly self: string;
+  /** The members that the cluster began with. */
+  readonly members: readonly string[];
+  readonly protocol: ProtocolName;
+  readonly sessionTimeout: number;
+  readonly records: ReturnType<Disk['read']>;
+  readonly chunks: ChunkStore;
+}
+
+/** Applies the whole log, because the lost servers may have committed and acknowledged any entry of it (spec/store/Salvage.tla). */
+export function* replay<V, O, R>(replica: Replica, machine: Replicated<V, O, R>, mayHaveGaps: boolean): Steps {
+  const { commit, last } = replica.view();
+  for (let index = machine.applied() + 1; index <= last; index++) {
+    if (mayHaveGaps && index > commit) machine.acceptUnknownSessions();
+    yield* machine.applyInSteps(replica.value(index));
+  }
+}
+
+function replicaOf({ self, members, protocol, records: all }: Remains): Replica {
+  const records = all.filter(([{ part, index }]) => part !== 'meta' || index === 0);
+  const servers = [...new Set([self, ...members])].toSorted();
+  return withProtocol(protocol, (runnable) => {
+    const config = (known: readonly string[]) => runnable.config(members, (texts) => texts, known);
+    return openReplica({ runnable, self, group: 0, servers, acceptsUnlisted: true, config, records, tracer: undefined });
+  });
+}
+
+/** Loads the snapshot and applies the log, in the background. */
+export function salvageState<V, O, R>(
+  remains: Remains,
+  app: EmbeddedApplication<V, O, R>,
+  world: Pick<World, 'now' | 'soon'>,
+  done: (value: V) => void,
+  fail: (error: unknown) => void,
+): void {
+  const guard: Guard = (f) => {
+    try {
+      f();
+    } catch (error) {
+      fail(error);
+    }
+  };
+  guard(() => {
+    const replica = replicaOf(remains);
+    const machine = new Replicated(app, remains.sessionTimeout, app.digester && new Journal(app.digester, remains.records, world));
+    const work = replay(replica, machine, remains.protocol === 'multi-paxos');
+    const applyLog = (): void => (runSlice(work, world) ? done(machine.value()) : world.soon(() => guard(applyLog)));
+    const at = replica.machineAt();
+    const manifest = decodeManifest(at?.machine);
+    if (manifest !== undefined)
+      return load({ chunks: new Chunks(remains.chunks, 0, guard), world, guard }, manifest, undefined, machine.restorer(false), applyLog);
+    if (at !== undefined) machine.install(at);
+    applyLog();
+  });
+}
+
+/** @throws StoreError if the folder is in use or is no data folder @throws Error if the application cannot replay it */
+export async function salvage<V, O, R>(folder: string, app: EmbeddedApplication<V, O, R>): Promise<Salvaged<V>> {
+  const identity = readIdentity(folder);
+  const protocol = protocolName(identity?.agreed.protocol ?? '');
+  if (identity === undefined || protocol === undefined) throw new StoreError(`${folder} is not the data folder of a member`);
+  const { name: self, agreed } = identity;
+  const store = await openDataFolder(folder, { name: self, asked: {}, defaults: {} });
+  try {
+    const { members, sessionTimeout } = settingsFor({ self, peers: {} }, agreed, self);
+    const remains = { self, members, protocol, sessionTimeout, records: store.disk.read(), chunks: store.chunks };
+    const world = { ...realTimers, now: (): number => performance.now() };
+    const value = await new Promise<V>((resolve, reject) => salvageState(remains, app, world, resolve, reject));
+    return { cluster: agreed.cluster ?? '', value };
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,206 @@
+import { assert } from '../../../core/index.ts';
+import { MAX_VALUES } from '../state/snapshot-format.ts';
+import { type Applied, type Base, type Chunk, type Commands, endOf, type Files, type Manifest, total } from './manifest.ts';
+import { ChunkWriter, type WriterParts } from './writer.ts';
+
+/** The base is rebuilt when the files are longer than a new base would be, by this share. That bounds the folder's size. */
+const MAX_WASTE = 0.25;
+/**
+ * Commands load more slowly than a base. So it is also rebuilt when the commands after it reach this share of its length, or when there is one for every
+ * `COMMAND_COST` characters of it. A base far above `LARGE` characters may double first, because rewriting it takes long.
+ */
+const MAX_COMMANDS = { busy: 0.25, quiet: 0.06 } as const;
+const COMMAND_COST = 1000;
+const LARGE = 200_000_000;
+/** A server counts as quiet if it has written no commands into chunks for this many milliseconds. It can then afford more rebuilds, and uncompressed chunks. */
+const QUIET = 5000;
+/** A rebuild writes this many characters for each one that is applied, so that it ends before many more commands pile up. */
+const PACE = 8;
+/** The commands of about this many snapshots are kept even if the base includes them, for servers that are slightly behind. */
+const HISTORY = 3;
+/** While another server fetches chunks, this many snapshots are skipped, so that the log after the fetched snapshot is still there. */
+const SKIPPED = 4;
+/** A new base waits for a flush unless the pending values are shorter than this share of a chunk, because every offer of the snapshot carries them. */
+const MAX_TAIL = 1 / 16;
+
+/** The state machine as it is now. */
+export interface Live {
+  /** The number of commands applied. */
+  count(): number;
+  size(): number;
+  /** Serializes this version of the state lazily. */
+  lines(): Iterator<string>;
+}
+
+/** Prepares snapshots in the background. Most of them only add chunks with the latest commands. Now and then the base is rebuilt from the live state. */
+export class Builder {
+  private readonly p: WriterParts;
+  private readonly live: Live;
+  private readonly threshold: number;
+  /** There is no base before the first snapshot, nor while a small one is being replaced. */
+  private base: Base | undefined;
+  private commands: readonly Commands[] = [];
+  /** The lengths of the base, of the chunks after it, and of `pending`. */
+  private lengths = { base: 0, commands: 0, pending: 0 };
+  /** The values that are in no durable chunk yet. */
+  private pending: Applied[] = [];
+  private flush: ChunkWriter | undefined;
+  private flushedAt = 0;
+  private rebuild: (Omit<Base, 'chunks'> & { readonly writer: ChunkWriter }) | undefined;
+  /** How often the files have changed since the last snapshot. */
+  private changes = 0;
+
+  /** @param threshold a snapshot is due when the values applied since the last one are this long */
+  constructor(p: WriterParts, live: Live, threshold: number) {
+    [this.p, this.live, this.threshold] = [p, live, threshold];
+  }
+
+  /** The durable chunks that the next snapshot will use. */
+  files(): Files | undefined {
+    return this.base && { base: this.base, commands: this.commands };
+  }
+
+  /** The position of a new base that is written, but not in use yet. */
+  get nextBase(): number | undefined {
+    return this.rebuild?.writer.isDone === true ? this.rebuild.count : undefined;
+  }
+
+  /** All chunks that must not be deleted. */
+  used(): readonly Chunk[] {
+    const written = [this.flush, this.rebuild?.writer].flatMap((writer) => writer?.written() ?? []);
+    return [...(this.base?.chunks ?? []), ...this.commands, ...written.map(({ chunk }) => chunk)];
+  }
+
+  add(applied: Applied): void {
+    this.pending.push(applied);
+    this.lengths.pending += applied.value.length;
+    for (const writer of [this.flush, this.rebuild?.writer]) writer?.hurry(PACE * applied.value.length);
+  }
+
+  /** Continues from a snapshot that was just loaded. A rebuild goes on if the snapshot's commands cover all that follows it. */
+  adopt({ base, commands, tail }: Manifest): void {
+    if (this.rebuild !== undefined && this.rebuild.count <= base.count) this.cancelRebuild();
+    this.reset(base, commands, tail);
+    // The server is not quiet, because it has to catch up with the log.
+    this.flushedAt = this.p.world.now();
+  }
+
+  /** Drops all files, and builds a base from the live state. */
+  startOver(): void {
+    this.cancelRebuild();
+    this.reset(undefined, [], []);
+    this.startRebuild();
+  }
+
+  /**
+   * Starts and finishes background work. Returns true if the base has changed.
+   * @param isLent whether another server is fetching chunks. It would have to start again if the base changed.
+   * @param wanted a base before this position is rebuilt in any case
+   */
+  work(isLent: boolean, wanted: number = 0): boolean {
+    const { lengths, threshold } = this;
+    const isHeld = isLent && this.base !== undefined && lengths.commands < 2 * Math.max(lengths.base, SKIPPED * threshold);
+    const flushed = this.flush?.isDone === true ? this.flush : undefined;
+    if (flushed !== undefined) this.finishFlush(flushed, isHeld);
+    const isWritten = !isHeld && this.rebuild?.writer.isDone === true;
+    const awaitsFlush = isWritten && flushed === undefined && lengths.pending >= MAX_TAIL * this.p.chunkLength;
+    const isRebuilt = isWritten && !awaitsFlush;
+    if (isRebuilt) this.finishRebuild();
+    if (this.rebuild === undefined && !isHeld && ((this.base?.count ?? 0) < wanted || this.needsBase())) {
+      // Writing the commands is not worth it if the whole state is shorter. A new base is kept, because no snapshot has used it yet.
+      if (!isRebuilt && this.lengths.base <= this.lengths.pending) this.startOver();
+      else this.startRebuild();
+    }
+    if (this.flush === undefined && (awaitsFlush || this.isDue()))
+      this.flush = new ChunkWriter(this.p, this.pending.map(({ value }) => value).values());
+    return isRebuilt;
+  }
+
+  /** Whether the files have changed enough for a snapshot. */
+  isReady(isLent: boolean): boolean {
+    return this.base !== undefined && this.changes > (isLent ? SKIPPED : 0);
+  }
+
+  /** The snapshot of the live state, which has applied the log up to `index`. */
+  manifest(index: number): Manifest | undefined {
+    const files = this.files();
+    const manifest = files && { index, ...files, tail: [...this.pending] };
+    // The snapshot replaces the log, so a gap must not wait for the next start to be noticed.
+    assert(manifest === undefined || endOf(manifest) === this.live.count(), 'a new snapshot lacks commands');
+    return manifest;
+  }
+
+  /** The protocol has taken the snapshot. */
+  taken(): void {
+    this.changes = 0;
+  }
+
+  private isDue(): boolean {
+    return this.lengths.pending >= this.threshold || this.pending.length >= MAX_VALUES;
+  }
+
+  private isQuiet(): boolean {
+    return this.p.world.now() - this.flushedAt >= QUIET;
+  }
+
+  private needsBase(): boolean {
+    const { base, lengths, threshold } = this;
+    if (base === undefined) return this.isDue();
+    const [count, after] = [this.live.count() - base.count, lengths.commands + lengths.pending];
+    if (count === 0) return false;
+    const needed = base.size === 0 ? lengths.base : (lengths.base * this.live.size()) / base.size;
+    if (lengths.base + after - needed >= Math.max(threshold, MAX_WASTE * needed)) return true;
+    const share = this.isQuiet() ? MAX_COMMANDS.quiet : MAX_COMMANDS.busy;
+    const isSlow = after >= Math.max(share * lengths.base, lengths.base - LARGE) || COMMAND_COST * count >= lengths.base;
+    return isSlow && (after >= threshold || this.isDue());
+  }
+
+  private startRebuild(): void {
+    const { live } = this;
+    this.rebuild = { count: live.count(), size: live.size(), writer: new ChunkWriter(this.p, live.lines(), () => this.isQuiet()) };
+  }
+
+  private cancelRebuild(): void {
+    this.rebuild?.writer.cancel();
+    this.rebuild = undefined;
+  }
+
+  private finishRebuild(): void {
+    if (this.rebuild === undefined) return;
+    const { writer, ...base } = this.rebuild;
+    this.rebuild = undefined;
+    this.change({ ...base, chunks: writer.written().map(({ chunk }) => chunk) }, this.commands, false);
+  }
+
+  private finishFlush(flush: ChunkWriter, isHeld: boolean): void {
+    const added = flush.written().map(({ chunk, lines }): Commands => {
+      const values = this.pending.splice(0, lines);
+      for (const { value } of values) this.lengths.pending -= value.length;
+      return { ...chunk, from: values[0]?.from ?? 0, to: values.at(-1)?.to ?? 0 };
+    });
+    this.flush = undefined;
+    this.flushedAt = this.p.world.now();
+    this.change(this.base, [...this.commands, ...added], isHeld);
+  }
+
+  private reset(base: Base | undefined, commands: readonly Commands[], tail: readonly Applied[]): void {
+    this.flush?.cancel();
+    this.flush = undefined;
+    this.pending = [...tail];
+    this.lengths.pending = tail.reduce((sum, { value }) => sum + value.length, 0);
+    this.change(base, commands, true);
+    this.changes = 0;
+  }
+
+  /** @param keepsHistory whether to keep all commands that the base includes */
+  private change(base: Base | undefined, commands: readonly Commands[], keepsHistory: boolean): void {
+    let first = commands.findIndex(({ to }) => to > (base?.count ?? -1));
+    if (first < 0) first = commands.length;
+    this.lengths.base = total(base?.chunks ?? [], 'length');
+    this.lengths.commands = total(commands.slice(first), 'length');
+    const history = keepsHistory ? Number.POSITIVE_INFINITY : Math.min(HISTORY * this.threshold, this.lengths.base);
+    for (let kept = this.lengths.commands; first > 0 && kept < history; first--) kept += commands[first - 1]?.length ?? 0;
+    [this.base, this.commands] = [base, commands.slice(first)];
+    this.changes += 1;
+  }
+}

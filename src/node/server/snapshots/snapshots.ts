@@ -1,0 +1,361 @@
+import { propertiesOf } from '../../../core/assert.ts';
+import { assert, read } from '../../../core/index.ts';
+import type { MachineAt } from '../../../replica/contract/runnable.ts';
+import { membersOf } from '../../../replica/elections.ts';
+import type { Loop } from '../../../replica/loop.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import { type EmbeddedApplication, UnreadableError } from '../contract/application.ts';
+import type { Settings, SnapshotStatus } from '../contract/server.ts';
+import { linesOf, partsOf, SnapshotTexts } from '../state/snapshot-format.ts';
+import type { Replicated } from '../state/state-machine.ts';
+import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from '../world/envelope.ts';
+import type { Cancel, ChunkStore, World } from '../world/world.ts';
+import { Builder } from './builder.ts';
+import { Chunks, type Guard } from './chunks.ts';
+import { load, loadPortions } from './loader.ts';
+import { chunksOf, decodeManifest, encodeManifest, isManifest, type Manifest, total } from './manifest.ts';
+import { Transfer } from './transfer.ts';
+
+/** The most characters in a chunk, unless one line is longer. */
+const MAX_CHUNK = 2 ** 20;
+/** A snapshot in one message may have this many characters, which leaves room for escapes in a frame. A longer one moves to chunks in any case. */
+const MAX_WHOLE = 200_000_000;
+/** A new base waits this many election timeouts for other servers to confirm its state. The limit keeps the log from growing without end. */
+const CONFIRMATION = 2;
+
+/** What the snapshots of a group need from the server. */
+export interface SnapshotParts<V, O, R> {
+  readonly group: number;
+  readonly settings: Settings;
+  readonly app: EmbeddedApplication<V, O, R>;
+  readonly world: World;
+  readonly replica: Replica;
+  readonly machine: Replicated<V, O, R>;
+  readonly guard: Guard;
+  /** Schedules a turn. */
+  readonly wake: () => void;
+  /** Sends an envelope without waiting for a turn. */
+  readonly sendAtOnce: (to: string, envelope: FetchEnvelope | ChunkEnvelope) => void;
+  /** The transfers of all groups of this server. */
+  readonly transfers: Set<Transfer>;
+  /** Whether the server is known to run a release with chunks. */
+  readonly knowsChunks: (server: string) => boolean;
+}
+
+/** What they need from the group. */
+interface Owner {
+  readonly loop: Loop<unknown>;
+  /** Whether the state machine is in the middle of some work, so that it can be neither saved nor replaced. */
+  isBusy(): boolean;
+  /** See `Disputes.isConfirmed`. */
+  isConfirmed(position: number): boolean;
+  /** The state machine was replaced. */
+  loaded(): void;
+  /** Gets some entry appended to the log. */
+  touchLog(): void;
+}
+
+/** The parts that exist only if the world has a store for chunks. */
+interface OnDisk {
+  readonly chunks: Chunks;
+  readonly builder: Builder;
+  readonly transfer: Transfer;
+}
+
+/**
+ * Takes, sends and loads the snapshots of one group (docs/adr/0038-snapshots-are-files.md). Snapshots are whole texts inside the protocol's state while a
+ * member may run an earlier release, and chunks on the disk from then on. spec/storage/ServerSnapshots.tla specifies the chunks.
+ */
+export class Snapshots<V, O, R> {
+  private readonly p: SnapshotParts<V, O, R>;
+  private readonly owner: Owner;
+  private readonly disk: OnDisk | undefined;
+  /** Builds whole snapshots. It is `undefined` once the group uses chunks. */
+  private texts: SnapshotTexts<V, O, R> | undefined;
+  /** The protocol's snapshot, the position of its base, and its manifest if it is one. */
+  private held: { readonly at: MachineAt | undefined; readonly base: number; readonly manifest?: Manifest } = { at: undefined, base: 0 };
+  private loading: { readonly manifest?: Manifest } | undefined;
+  private unconfirmed: { readonly base: number; readonly until: number } | undefined;
+  /** The callers of `request`, each with the position that the base must reach. */
+  private readonly requests: Map<(index: number) => void, number> = new Map();
+  /** The manifests in messages that the protocol has not handled yet. */
+  private delivered: Manifest[] = [];
+  private hasGarbage = false;
+  /** The end of the log at the start, or during the last transfer. The chunks that either left behind are of no use once a later entry is committed. */
+  private leftAt: number;
+  private readonly isStarted: boolean = false;
+  private readonly withheld: Set<string> = new Set();
+
+  /** Loads the snapshot, or starts to load it in the background. @throws Error if it is damaged */
+  constructor(p: SnapshotParts<V, O, R>, owner: Owner) {
+    [this.p, this.owner] = [p, owner];
+    this.texts = new SnapshotTexts(p.app);
+    this.disk = p.world.chunks && p.replica.snapshotPath && this.open(p.world.chunks);
+    this.follow();
+    // Unused chunks stay for now, because they may belong to a transfer that will resume.
+    this.hasGarbage = false;
+    this.leftAt = owner.loop.view.last;
+    this.isStarted = true;
+  }
+
+  /** Whether the state machine is behind the protocol's snapshot. Entries must not be applied until then. */
+  get isLoading(): boolean {
+    return this.loading !== undefined;
+  }
+
+  /** The position of the snapshot's base. A restart executes the commands after it again. */
+  get base(): number {
+    return this.held.base;
+  }
+
+  /** Saves the whole state, even if no snapshot is due. `done` gets the snapshot's index once it is durable. */
+  request(done: (index: number) => void): Cancel {
+    // A snapshot needs a new entry, which `tick` provides.
+    this.requests.set(done, this.p.machine.commands() + 1);
+    return () => void this.requests.delete(done);
+  }
+
+  /** Whether another turn would make progress. */
+  hasWork(): boolean {
+    return this.texts?.isPreparing() === true;
+  }
+
+  /** Records a log value that was just applied. @param from the number of commands before it */
+  applied(value: string, from: number): void {
+    const to = this.p.machine.commands();
+    if (this.texts !== undefined) this.texts.add(value, to > from);
+    else this.disk?.builder.add({ value, from, to });
+  }
+
+  /** Compacts the log if a snapshot is due. Call it at the start of a turn. */
+  shorten(): void {
+    const { texts, disk } = this;
+    if (!this.p.replica.hasSnapshots || this.owner.isBusy() || (this.held.at?.index ?? 0) > this.p.machine.applied()) return;
+    if (texts === undefined) return disk && this.shortenToChunks(disk);
+    const { snapshotSize, leastSnapshotSize = snapshotSize } = this.p.settings;
+    const isDue = this.wantedBase() > 0 || texts.isLong(snapshotSize, leastSnapshotSize);
+    if (disk !== undefined && (isDue || this.held.at !== undefined) && this.mayUseChunks(texts)) {
+      this.texts = undefined;
+      disk.builder.startOver();
+    } else if (isDue) this.shortenToTexts(texts);
+  }
+
+  /** Brings the state machine up to the protocol's snapshot. Call it after the protocol has handled the turn's messages. @throws Error if it is damaged */
+  follow(): void {
+    this.look();
+    if (this.delivered.length > 0) this.delivered = [];
+    this.install();
+  }
+
+  /** Answers requests, and deletes unused chunks. Call it when the protocol's state is durable. */
+  collect(): void {
+    for (const [done, position] of this.requests) if (position <= this.base && this.requests.delete(done)) done(this.held.at?.index ?? 0);
+    if (this.owner.loop.view.commit > this.leftAt) [this.hasGarbage, this.leftAt] = [true, Number.POSITIVE_INFINITY];
+    if (!this.hasGarbage || this.disk === undefined) return;
+    this.hasGarbage = false;
+    const { chunks, builder, transfer } = this.disk;
+    const manifests = [this.held.manifest, this.loading?.manifest, ...this.delivered].filter((one) => one !== undefined);
+    chunks.keepOnly([...manifests.flatMap(chunksOf), ...builder.used(), ...transfer.used()]);
+  }
+
+  tick(): void {
+    const { loop } = this.owner;
+    // A leader that is still loading would keep all clients waiting.
+    if (this.isLoading) loop.timers.abstain();
+    else if (this.requests.size > 0 && (this.wantedBase() === 0 || loop.applied < loop.view.first)) this.owner.touchLog();
+    const transfer = this.disk?.transfer;
+    if (transfer?.isReceiving !== true) return;
+    this.leftAt = loop.view.last;
+    transfer.tick(loop.view.commit);
+    // The sender is alive, because another group gets its chunks.
+    if (transfer.isWaiting) loop.timers.restart();
+  }
+
+  /** The kind of envelope for a protocol's message. Returns `undefined` if the message must be dropped, because the receiver might misread its manifest. */
+  kindFor(to: string, m: unknown): 'protocol' | 'offer' | undefined {
+    if (!isManifest(this.snapshotIn(m))) return 'protocol';
+    if (this.p.knowsChunks(to)) return 'offer';
+    this.withheld.add(to);
+    return undefined;
+  }
+
+  /** Returns false if the envelope is invalid or of no use. */
+  receive(from: string, envelope: OfferEnvelope | FetchEnvelope | ChunkEnvelope): boolean {
+    const { disk } = this;
+    const { loop } = this.owner;
+    if (disk === undefined) return false;
+    // Any envelope shows a leader that the server is up.
+    loop.timers.heard(from);
+    if (envelope.kind === 'offer') return this.offered(disk, from, envelope.m);
+    if (envelope.kind === 'fetch') disk.transfer.serve(from, envelope);
+    else if (!disk.transfer.received(envelope)) return false;
+    // This server gets no heartbeats before it has the snapshot, and could not win an election anyway.
+    else loop.timers.restart();
+    return true;
+  }
+
+  status(): SnapshotStatus {
+    const { at, manifest } = this.held;
+    const { view } = this.owner.loop;
+    const members = membersOf(view);
+    const receiving = this.disk?.transfer.progress();
+    return {
+      index: at?.index ?? 0,
+      bytes: manifest ? total(chunksOf(manifest), 'bytes') : (at?.machine.reduce((sum, text) => sum + text.length, 0) ?? 0),
+      isChunked: manifest !== undefined,
+      isLoading: this.isLoading,
+      ...(receiving && { receiving }),
+      withheldFrom: [...this.withheld].filter((name) => members.includes(name) && !this.p.knowsChunks(name)),
+    };
+  }
+
+  private open(store: ChunkStore): OnDisk {
+    const { group, settings, app, world, machine, guard, wake, transfers, sendAtOnce: send } = this.p;
+    const threshold = Math.min(settings.snapshotSize, settings.leastSnapshotSize ?? settings.snapshotSize);
+    const chunks = new Chunks(store, group, guard);
+    const live = {
+      count: () => machine.commands(),
+      size: () => Math.max(0, Math.round(app.size?.(machine.value()) || 0)),
+      lines: () => linesOf(app, machine.current()),
+    };
+    const builder = new Builder({ chunks, world, guard, wake, chunkLength: Math.min(MAX_CHUNK, threshold / 4) }, live, threshold);
+    // While a snapshot loads, the builder still has the files of the one before.
+    const own = (): ReturnType<Builder['files']> => (this.isLoading ? this.held.manifest : builder.files());
+    return { chunks, builder, transfer: new Transfer({ group, chunks, world, election: settings.election, own, send, transfers }) };
+  }
+
+  /** The latest requested position that the state machine has reached, or 0. */
+  private wantedBase(): number {
+    if (this.requests.size === 0) return 0;
+    return Math.max(0, ...[...this.requests.values()].filter((position) => position <= this.p.machine.commands()));
+  }
+
+  /** A wrong base would replace the commands from which a corrected application could compute the right state. */
+  private awaitsConfirmation(base: number | undefined): boolean {
+    const { world, settings } = this.p;
+    if (base === undefined || this.owner.isConfirmed(base)) return false;
+    if (this.unconfirmed?.base !== base) this.unconfirmed = { base, until: world.now() + CONFIRMATION * settings.election };
+    return world.now() < this.unconfirmed.until;
+  }
+
+  private mayUseChunks(texts: SnapshotTexts<V, O, R>): boolean {
+    const { settings, knowsChunks } = this.p;
+    const { view } = this.owner.loop;
+    return texts.length > MAX_WHOLE || membersOf(view).every((name) => name === settings.self || knowsChunks(name));
+  }
+
+  /** A large state is first written one piece per turn, so that the server stays responsive. */
+  private shortenToTexts(texts: SnapshotTexts<V, O, R>): void {
+    const { replica, machine } = this.p;
+    const piece = texts.prepare(machine.current(), this.wantedBase() > 0);
+    if (piece !== undefined) return replica.keep(piece);
+    if (this.awaitsConfirmation(texts.nextBase)) return;
+    const at = this.owner.loop.takeSnapshot(() => texts.next(machine.current()));
+    if (at !== undefined) texts.begin(at.machine);
+  }
+
+  private shortenToChunks({ builder, transfer }: OnDisk): void {
+    const { loop } = this.owner;
+    const { isLending } = transfer;
+    if (this.awaitsConfirmation(builder.nextBase)) return;
+    const isRebuilt = builder.work(isLending, this.wantedBase());
+    if (loop.applied < loop.view.first) {
+      // A snapshot needs a new entry. Without one, an idle server would keep both bases.
+      if (isRebuilt) this.owner.touchLog();
+      return;
+    }
+    const manifest = builder.isReady(isLending) && loop.applied === loop.view.commit ? builder.manifest(loop.applied) : undefined;
+    const at = manifest && loop.takeSnapshot(() => encodeManifest(manifest));
+    if (manifest === undefined || at === undefined) return;
+    builder.taken();
+    this.held = { at, manifest, base: manifest.base.count };
+    this.hasGarbage = true;
+  }
+
+  /** Notices a new snapshot of the protocol. @throws Error unless all its chunks are on the disk */
+  private look(): void {
+    const at = this.p.replica.machineAt();
+    if (at?.index === this.held.at?.index) return;
+    this.held = { at, base: partsOf(at?.machine ?? [])?.count ?? 0 };
+    this.hasGarbage = true;
+    if (at === undefined || !isManifest(at.machine)) return;
+    const manifest = decodeManifest(at.machine);
+    if (manifest === undefined || this.disk === undefined) throw new UnreadableError('a snapshot names files that this server cannot read');
+    assert(manifest.index === at.index, 'a snapshot has the manifest of another index');
+    this.disk.chunks.require(chunksOf(manifest));
+    this.held = { at, manifest, base: manifest.base.count };
+  }
+
+  private install(): void {
+    const { machine, app, world, guard, wake } = this.p;
+    const { at, manifest } = this.held;
+    if (at === undefined || at.index <= machine.applied() || this.isLoading || this.owner.isBusy()) return;
+    if (manifest !== undefined && this.disk !== undefined) return this.load(this.disk, manifest);
+    const parts = app.executeInSteps && partsOf(at.machine);
+    if (parts === undefined || this.disk === undefined) {
+      machine.install(at);
+      return this.installed(at);
+    }
+    const restorer = machine.restorer(false);
+    const portions = [{ lines: parts.base }, { from: parts.count, lines: parts.batches }];
+    this.loading = {};
+    loadPortions({ chunks: this.disk.chunks, world, guard }, portions, restorer, () => {
+      restorer.finish(at.index);
+      this.loading = undefined;
+      this.installed(at);
+      this.install();
+      wake();
+    });
+  }
+
+  private installed(at: MachineAt): void {
+    if (this.texts !== undefined) this.texts.begin(at.machine);
+    else this.disk?.builder.startOver();
+    this.owner.loaded();
+  }
+
+  private load({ chunks, builder }: OnDisk, manifest: Manifest): void {
+    const { world, guard, machine, wake } = this.p;
+    // A state that is newer than the base needs only the commands that it lacks.
+    const known = machine.commands() >= manifest.base.count ? machine.commands() : undefined;
+    const isStart = !this.isStarted;
+    this.loading = { manifest };
+    this.texts = undefined;
+    load({ chunks, world, guard }, manifest, known, machine.restorer(known !== undefined), () => {
+      builder.adopt(manifest);
+      this.loading = undefined;
+      this.hasGarbage ||= !isStart;
+      this.install();
+      this.owner.loaded();
+      wake();
+    });
+  }
+
+  private offered({ transfer }: OnDisk, from: string, m: unknown): boolean {
+    const { loop } = this.owner;
+    const manifest = decodeManifest(this.snapshotIn(m));
+    if (manifest === undefined) return false;
+    const deliver = (equal: Manifest): void => {
+      this.delivered.push(equal);
+      loop.receive(from, { kind: 'protocol', m: replaced(m, this.p.replica.snapshotPath ?? [], encodeManifest(equal)) });
+      this.p.wake();
+    };
+    const isOutdated = (): boolean => (this.p.replica.terms(m).term ?? loop.view.term) < loop.view.term;
+    // No protocol installs a snapshot of entries that it knows to be committed, but it may have to answer.
+    if (manifest.index <= loop.view.commit) deliver(manifest);
+    else transfer.offered({ from, manifest, isOutdated, deliver });
+    this.hasGarbage = true;
+    return true;
+  }
+
+  private snapshotIn(m: unknown): unknown {
+    let x = m;
+    for (const field of this.p.replica.snapshotPath ?? []) x = read.peek(x, field);
+    return x;
+  }
+}
+
+/** Copies plain data, with another value at this path. */
+function replaced(x: unknown, [field, ...rest]: readonly string[], value: unknown): unknown {
+  return field === undefined ? value : { ...propertiesOf(x), [field]: replaced(read.peek(x, field), rest, value) };
+}

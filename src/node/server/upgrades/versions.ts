@@ -1,0 +1,237 @@
+import { readRequest } from '../../../client/index.ts';
+import { read } from '../../../core/index.ts';
+import { membersOf } from '../../../replica/elections.ts';
+import { parsed } from '../../../replica/records.ts';
+import { type LogFormats, UnreadableError } from '../contract/application.ts';
+import type { FormatStatus, Settings } from '../contract/server.ts';
+import type { Admission } from '../requests/gateway.ts';
+import type { Envelope, Send } from '../world/envelope.ts';
+import type { Change, Key, World } from '../world/world.ts';
+import { Census, type CensusGroup } from './census.ts';
+
+/**
+ * Keeps servers of different versions from getting commands that they cannot execute (docs/adr/0029-log-formats.md).
+ *
+ * - Every message announces the newest log format that its sender supports, and the newest one that the sender has enabled.
+ * - A leader enables a format once a census shows that every member supports it, and the other servers follow. That is durable and final.
+ * - A command is refused until its format is enabled.
+ * - A server that is not known to support the enabled format gets no protocol messages, so it gets no entries.
+ */
+
+/** The record with the enabled format. Earlier releases read only index 0 of this part. */
+const RECORD: Key = { group: 0, part: 'meta', index: 1 };
+
+export function isFormatRecord({ group, part, index }: Key): boolean {
+  return group === RECORD.group && part === RECORD.part && index === RECORD.index;
+}
+
+/** After a start, commands wait this many election timeouts for other servers to answer before they are refused. */
+const GRACE = 3;
+
+/** Another server's known version. `supports` is 1 until the server shows more. */
+interface Peer {
+  readonly supports: number;
+  readonly announces: boolean;
+}
+
+const SILENT: Peer = { supports: 1, announces: false };
+
+interface VersionParts<V, O> {
+  readonly formats: LogFormats<V, O>;
+  readonly settings: Settings;
+  readonly world: Pick<World, 'now' | 'upgraded'>;
+  /** The record that is on the disk. */
+  readonly stored: string | undefined;
+  readonly groups: () => readonly (CensusGroup & { readonly machine: { value(): V } })[];
+  readonly send: Send;
+}
+
+export class Versions<V, O> {
+  private readonly p: VersionParts<V, O>;
+  private readonly peers: Map<string, Peer> = new Map();
+  /** The servers that were not heard since the last older member was upgraded or removed. They may have been rolled back before that. */
+  private unheard: Set<string> = new Set();
+  /** The oldest format among the members at the last update. */
+  private oldest = Number.POSITIVE_INFINITY;
+  private readonly census: Census;
+  /** The client name of the probes. */
+  private readonly client: string;
+  private enabled = 1;
+  private written: number;
+  private refusesFrom = Number.POSITIVE_INFINITY;
+  private awaitsSeal: boolean;
+
+  /** @throws UnreadableError if the disk has a format that this version does not support */
+  constructor(p: VersionParts<V, O>) {
+    this.p = p;
+    this.census = new Census({ ...p, announcedBy: (servers) => this.announcedBy(servers) });
+    this.awaitsSeal = p.world.upgraded !== undefined;
+    this.client = `${p.settings.gateway.client}.probe`;
+    this.peers.set(p.settings.self, { supports: p.formats.latest, announces: true });
+    const stored = p.stored === undefined ? 1 : read.index(read.peek(parsed(p.stored), 'enabled'));
+    if (stored === undefined) throw new UnreadableError('the record of the log format is damaged');
+    this.enable(stored);
+    this.written = stored;
+  }
+
+  /**
+   * Updates the sender's known version. Returns true if the envelope only answers a probe, or belongs to a census.
+   * @throws UnreadableError if the sender has enabled a format that this version does not support
+   */
+  heard(from: string, envelope: Envelope): boolean {
+    const { formats } = envelope;
+    const isProbed =
+      (envelope.kind === 'reply' && envelope.reply.client === this.client) ||
+      (envelope.kind === 'refusal' && envelope.client === this.client);
+    const known = this.peers.get(from);
+    if (formats !== undefined) {
+      this.enable(formats[1]);
+      const supports = read.index(envelope.supports) ?? this.beforeBreak(formats[0]);
+      if (known?.announces !== true || known.supports !== supports) this.peers.set(from, { supports, announces: true });
+    } else if (isProbed) this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
+    // A server that has stopped announcing was downgraded.
+    else if (known?.announces !== false) this.peers.set(from, SILENT);
+    this.unheard.delete(from);
+    return isProbed || this.census.heard(from, envelope);
+  }
+
+  /** The latest format that this server knows and the one that it has enabled. Every envelope carries them. */
+  get announcement(): Pick<Envelope, 'formats' | 'supports'> {
+    const { latest } = this.p.formats;
+    return { formats: [this.beforeBreak(latest), this.enabled], ...(this.enabled < latest && { supports: latest }) };
+  }
+
+  /** The enabled format. It is `undefined` for a short time after a start, while the newest format may be about to be enabled. */
+  get settled(): number | undefined {
+    const { formats, world } = this.p;
+    const isOpen = this.enabled < formats.latest && world.now() < this.refusesFrom;
+    return isOpen && !this.lacking(formats.latest).some((name) => this.peers.has(name)) ? undefined : this.enabled;
+  }
+
+  /** Filters the envelopes for a server. Every protocol tolerates the loss of the filtered messages. */
+  outgoing(to: string, envelopes: readonly Envelope[]): readonly Envelope[] {
+    // The leader has the entries already, and may need this server's answers before it can answer a probe.
+    const isWithheld = ({ kind, group }: Envelope): boolean =>
+      (kind === 'protocol' || kind === 'offer') && this.p.groups()[group]?.loop.view.leader !== to;
+    return this.supportOf(to) >= this.enabled ? envelopes : envelopes.filter((envelope) => !isWithheld(envelope));
+  }
+
+  /** Probes the servers whose version is unknown or too old, and enables the newest format that all members support. Call it at the start and with each heartbeat. */
+  beat(): void {
+    const { formats, send } = this.p;
+    for (const to of this.servers())
+      if ((this.peers.get(to) ?? SILENT) === SILENT || this.supportOf(to) < this.enabled)
+        send(to, { kind: 'request', group: 0, request: readRequest(this.client, 1, formats.probe) });
+    this.followData();
+  }
+
+  /** Returns the record to write if the enabled format has changed. */
+  changes(): readonly Change[] {
+    if (this.written === this.enabled) return [];
+    this.written = this.enabled;
+    return [{ key: RECORD, value: JSON.stringify({ enabled: this.enabled }) }];
+  }
+
+  /** A command needs the support of every member. A read needs only that of the leader, which answers it. */
+  admit(kind: 'command' | 'read', op: O, leader: string): Admission {
+    const { formats, world } = this.p;
+    const limit = (): number => (kind === 'read' ? this.supportOf(leader) : this.enabled);
+    if (limit() >= formats.latest) return 'send';
+    const format = formats.of(op);
+    if (format > limit()) this.followData();
+    if (format <= limit()) return 'send';
+    const lacking = kind === 'read' ? [leader] : this.lacking(format);
+    if (world.now() < this.refusesFrom || lacking.length === 0) return 'wait';
+    const who = `${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not known to support`;
+    return {
+      refusal: `it was not executed: it needs log format ${format}, which ${who}; upgrade every member, or remove those that are gone`,
+    };
+  }
+
+  /** Lists the members that have sent messages but cannot even decode the probe. */
+  outdated(): readonly string[] {
+    return this.members().filter((name) => this.peers.get(name) === SILENT);
+  }
+
+  status(): FormatStatus {
+    const { latest } = this.p.formats;
+    return { supported: latest, enabled: this.enabled, lacking: this.lacking(latest) };
+  }
+
+  /** Takes the next step of an upgrade, if one is under way. Call it after each turn. */
+  update(): void {
+    const { formats, settings, world } = this.p;
+    if (!this.awaitsSeal && this.enabled === formats.latest) return;
+    const groups = this.p.groups();
+    if (groups.some(({ loop }) => loop.view.leader !== undefined))
+      this.refusesFrom = Math.min(this.refusesFrom, world.now() + GRACE * settings.election);
+    const members = this.members();
+    // A server that has not joined yet knows only the first members.
+    if (!members.includes(settings.self) || this.refusesFrom === Number.POSITIVE_INFINITY) return;
+    // A member that announces nothing answers no census, and uses all its formats without asking.
+    if (members.some((name) => this.peers.get(name)?.announces === false)) this.enable(this.supportedBy(members));
+    const announced = this.announcedBy(members);
+    const confirmed = Math.min(announced, this.census.confirmed);
+    const leads = groups.some(({ loop }) => loop.view.role === 'leader');
+    if (leads) this.enable(confirmed);
+    if (this.awaitsSeal && confirmed > 0) {
+      this.awaitsSeal = false;
+      world.upgraded?.();
+    }
+    if ((leads && announced > this.enabled) || (this.awaitsSeal && announced > 0)) this.census.ask(this.servers());
+  }
+
+  /** Releases without log formats may have written data of a later format, which every member must support anyway. */
+  private followData(): void {
+    const { formats, groups } = this.p;
+    if (this.enabled < formats.latest) for (const group of groups()) this.enable(formats.ofValue(group.machine.value()));
+    this.update();
+  }
+
+  private announcedBy(servers: readonly string[]): number {
+    this.noticeUpgrade();
+    return servers.every((name) => this.peers.get(name)?.announces === true && !this.unheard.has(name)) ? this.supportedBy(servers) : 0;
+  }
+
+  private noticeUpgrade(): void {
+    const { settings, world } = this.p;
+    const oldest = this.supportedBy(this.members().filter((name) => this.peers.has(name) || world.now() >= this.refusesFrom));
+    if (oldest > this.oldest) this.unheard = new Set(this.members().filter((name) => name !== settings.self));
+    this.oldest = oldest;
+  }
+
+  private enable(format: number): void {
+    const { latest, noun } = this.p.formats;
+    if (format > latest) {
+      const own = noun === undefined ? `this version supports formats up to ${latest}` : `this program has ${noun} ${latest}`;
+      throw new UnreadableError(`the cluster uses ${noun ?? 'log format'} ${format}, and ${own}`);
+    }
+    this.enabled = Math.max(this.enabled, format);
+  }
+
+  /** Limits a format to the newest one that may be enabled beside a server of commit bb10dfab. */
+  private beforeBreak(format: number): number {
+    const next = this.p.formats.breaks?.find((n) => n > this.enabled);
+    return next === undefined ? format : Math.min(format, next - 1);
+  }
+
+  private members(): readonly string[] {
+    return [...new Set(this.p.groups().flatMap(({ loop }) => membersOf(loop.view)))];
+  }
+
+  private servers(): ReadonlySet<string> {
+    return new Set([...this.p.settings.servers, ...this.members()]);
+  }
+
+  private lacking(format: number): readonly string[] {
+    return this.members().filter((name) => this.supportOf(name) < format || (format > this.enabled && this.unheard.has(name)));
+  }
+
+  private supportedBy(servers: readonly string[]): number {
+    return Math.min(...servers.map((name) => this.supportOf(name)));
+  }
+
+  private supportOf(server: string): number {
+    return (this.peers.get(server) ?? SILENT).supports;
+  }
+}
