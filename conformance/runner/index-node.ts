@@ -1,5 +1,4 @@
 /** The exports of this folder that need Node. */
-export { member } from '../traces/index.ts';
 export {
   COMMAND,
   type Command,
@@ -46,7 +45,7 @@ export {
   numberOf,
   recordedFor,
   recordedStates,
-  stringAt as textOf,
+  stringAt,
   textsOf,
 } from './project/manifest.ts';
 export { loadSharedModel } from './project/modules.ts';

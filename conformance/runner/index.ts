@@ -1,5 +1,4 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
-export { elementsOf } from '../checker/index.ts';
 export { type Action, type Failure, type Fields, isFields, isList, type Json } from './adapters/contract.ts';
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
@@ -87,7 +86,7 @@ export {
 } from './project/claim.ts';
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
 export { commentsOf, expectationText, isDirective, type Mark } from './project/expectation.ts';
-export { hasOverrides, type Overrides as Parts, refuseMisspelledOverrides } from './project/overrides.ts';
+export { hasOverrides, type Overrides, refuseMisspelledOverrides } from './project/overrides.ts';
 export { Properties, propertyTitle, uncheckedProperties } from './project/properties.ts';
 export { boundsText, namedSubject, type Subject, settingsOf, subjectOf } from './project/subject.ts';
 export { constantsIn, falseGuards, type Guard, guardText } from './replay/guards.ts';

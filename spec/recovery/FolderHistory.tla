@@ -4,7 +4,7 @@
 (* folder counts its writes and lists its runs. The witness remembers one  *)
 (* run and one count.                                                      *)
 (*                                                                         *)
-(* The code is ledger.ts and history.ts in src/node/server/rollback.       *)
+(* The code is ledger.ts and history.ts in src/node/server/recovery.       *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences
 

@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* An operator may replace a server's data folder with an older copy. This *)
 (* module specifies how servers notice that and recover, for any protocol. *)
-(* The code is src/node/server/rollbacks.ts.                               *)
+(* The code is src/node/server/recovery/rollbacks.ts.                      *)
 (*                                                                         *)
 (* A protocol passes its state as the parameter views. For each server, a  *)
 (* view has the fields term, commit, rank, voters, electorates and last,   *)

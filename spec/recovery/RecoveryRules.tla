@@ -4,7 +4,7 @@
 (* are the same for all protocols, and a ballot counts as a term.          *)
 (*                                                                         *)
 (* The code that servers call is in                                        *)
-(* src/node/server/rollback/recovery.ts and src/replica/limits.ts.         *)
+(* src/node/server/recovery/recovery.ts and src/replica/limits.ts.         *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets, Sequences
 

@@ -4,7 +4,7 @@
 (* which spec/recovery assumes away. If it commits entries before the two  *)
 (* meet, their logs have forked, and one must stop to keep its data.       *)
 (*                                                                         *)
-(* The code is rollbacks.ts and rollback/history.ts in src/node/server.    *)
+(* The code is rollbacks.ts and history.ts in src/node/server/recovery.    *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences
 

@@ -26,13 +26,13 @@ import {
   subjectOf,
   withCommitted,
 } from '../../explorer/index.ts';
-import { type Parts, titleOf } from '../../runner/index.ts';
+import { type Overrides, titleOf } from '../../runner/index.ts';
 import { findModel, hostedExplorer, type SpecOptions } from '../../runner/index-node.ts';
 import { isFolder, lockstepCommand } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { libraryOption, nameList, naturalNumber, repeated } from '../shared/options.ts';
 
-interface Flags extends SpecOptions, Parts {
+interface Flags extends SpecOptions, Overrides {
   readonly story?: string;
   readonly withoutRule?: true;
   readonly model?: string;

@@ -7,7 +7,7 @@ import { usageError } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
 import { KINDS, type Kind } from '../../mutation/index.ts';
 import { cataloguesOf, type ModelSetup, mutateSpecification, type SpecRequest, type SpecResult } from '../../mutation/index-node.ts';
-import { type Parts, refuseMisspelledOverrides } from '../../runner/index.ts';
+import { type Overrides, refuseMisspelledOverrides } from '../../runner/index.ts';
 import { entriesOf, findModel, manifestOf, modelsOf, packageRoot, pathsOf, selectModels, typedPath } from '../../runner/index-node.ts';
 import { counted, stopwatch } from '../../support/index.ts';
 import { inOrder, isFile } from '../../support/index-node.ts';
@@ -18,7 +18,7 @@ import { libraryOption, nameList, operatorName, positiveInteger, repeated } from
 import { seedOption } from '../shared/seed.ts';
 import { isBindingFile, type MutationJob } from './mutate-code.ts';
 
-export interface SpecFlags extends Parts, Omit<SpecRequest, 'models'> {
+export interface SpecFlags extends Overrides, Omit<SpecRequest, 'models'> {
   readonly config?: readonly string[];
   readonly model?: string;
   readonly library?: readonly string[];

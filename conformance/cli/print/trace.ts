@@ -1,7 +1,7 @@
 /** Prints a trace for a terminal, with the action of each step and its changes. Long values are broken across lines. */
 
-import { type Heap, K_FN, K_REC, K_SEQ, K_SET, type Trace } from '../../checker/index.ts';
-import { actionText, type Difference, differences, elementsOf, messageText } from '../../runner/index.ts';
+import { elementsOf, type Heap, K_FN, K_REC, K_SEQ, K_SET, type Trace } from '../../checker/index.ts';
+import { actionText, type Difference, differences, messageText } from '../../runner/index.ts';
 import type { Colors } from '../../runner/index-node.ts';
 import { oneLine } from '../../support/index.ts';
 import { filled } from './layout.ts';

@@ -6,7 +6,7 @@
 import { deflateRawSync } from 'node:zlib';
 import type { Tagged } from '../../../src/core/index.ts';
 import { compileProgram, type Heap, loadModel, type Program, plainLayout } from '../../checker/index.ts';
-import type { Binding, Parts } from '../../runner/index.ts';
+import type { Binding, Overrides } from '../../runner/index.ts';
 import type { SpecFiles, SpecOptions } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { type ItfTrace, writeItfTrace } from '../../traces/index.ts';
@@ -57,7 +57,7 @@ export function linkInFiles(files: SpecFiles, words: readonly string[], at: At):
 /** A link to the last state of a counterexample. Undefined if the explorer cannot follow the trace, or if the trace is too long for a command line. */
 export function linkToTrace(
   files: SpecFiles,
-  asked: SpecOptions & Parts,
+  asked: SpecOptions & Overrides,
   { itf, heap }: { readonly itf: ItfTrace; readonly heap: Heap },
   property?: string,
 ): StateLink | undefined {
@@ -141,7 +141,7 @@ function hashOf(subject: string, { path, fingerprint, difference }: At): string 
 }
 
 /** The arguments that name a specification, its configuration and the overrides. */
-export function wordsFor({ spec }: Pick<SpecFiles, 'spec'>, asked: SpecOptions & Parts): readonly string[] {
+export function wordsFor({ spec }: Pick<SpecFiles, 'spec'>, asked: SpecOptions & Overrides): readonly string[] {
   const { config, library = [], inv, invariant = [], property = [], constant = [] } = asked;
   const option = (name: string, values: readonly (string | undefined)[]): readonly string[] =>
     values.flatMap((value) => (value === undefined ? [] : [`--${name}`, value]));

@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import { type Config, loadModel, orUndefined, parseConfig, usageError } from '../../checker/index.ts';
 import type { Answer, ByName, Engine } from '../../engines/index.ts';
 import { amended, openEngine } from '../../engines/index-node.ts';
-import { ENGINE_TITLES, namedSubject, type Parts } from '../../runner/index.ts';
+import { ENGINE_TITLES, namedSubject, type Overrides } from '../../runner/index.ts';
 import { configurationFile, findModel, manifestLibraries, type SpecFiles, shownPlace, withShownPlace } from '../../runner/index-node.ts';
 import { randomShare } from '../../support/index-node.ts';
 import { type CheckFlags, type CheckTask, type Invocation, pickFlags, questionOf, seededCommand } from './question.ts';
@@ -20,7 +20,7 @@ export async function externalTask({ cwd, argv }: Invocation, spec: string, give
   // Overrides go into a configuration file, except for those that Apalache takes as options.
   const { spec: specification, property, constant, config, library } = flags;
   const byName = pickFlags(flags, BY_NAME);
-  const parts: Parts = { ...(symbolic ? {} : byName), spec: specification, property, constant };
+  const parts: Overrides = { ...(symbolic ? {} : byName), spec: specification, property, constant };
   const configOptional = BY_NAME.some((option) => flags[option] !== undefined);
   const options = { ...parts, config, library, configOptional };
   const { files, remove } = configurationFile(cwd, findModel(cwd, argv, spec, options), parts);

@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { ByName, Engine, EngineName, Question } from '../../engines/index.ts';
-import type { Parts, Subject } from '../../runner/index.ts';
+import type { Overrides, Subject } from '../../runner/index.ts';
 import type { SpecFiles, SpecOptions } from '../../runner/index-node.ts';
 import { DEPTH } from '../../support/index.ts';
 import { type Shard, shellLine } from '../../support/index-node.ts';
@@ -11,7 +11,7 @@ import { type Shard, shellLine } from '../../support/index-node.ts';
 export const TLC_PORT = 10_997;
 
 /** The options of `lockstep check`. */
-export interface CheckFlags extends SpecOptions, ByName, Parts, Pick<Question, 'maxStates' | 'maxDepth' | 'memory' | 'seed' | 'audit'> {
+export interface CheckFlags extends SpecOptions, ByName, Overrides, Pick<Question, 'maxStates' | 'maxDepth' | 'memory' | 'seed' | 'audit'> {
   readonly engine: EngineName;
   /** For Apalache, the maximum number of steps in a behaviour. */
   readonly length?: number;

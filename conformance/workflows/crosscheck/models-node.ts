@@ -16,18 +16,18 @@ import {
   itemsOf,
   manifestLibraries,
   manifestOf,
-  member,
   numberOf,
   packageRoot,
   recordedFor,
   refusePipe,
   type SpecFiles,
   type SpecOptions,
-  textOf,
+  stringAt,
   textsOf,
   typedPath,
 } from '../../runner/index-node.ts';
 import type { JsonNode } from '../../traces/index.ts';
+import { member } from '../../traces/index.ts';
 import type { Run } from './compare.ts';
 import type { Subject } from './run.ts';
 
@@ -122,7 +122,7 @@ const DEFAULT = 60;
 /** The Apalache runs of these sizes in a manifest. Incomplete entries are skipped, because the tests of the manifests report them. */
 function symbolicModels(protocol: string, folder: string, manifest: JsonNode, sizes: readonly string[]): readonly Subject[] {
   return itemsOf(manifest, 'apalache').flatMap((entry) => {
-    const [name, module] = [textOf(entry, 'name'), textOf(entry, 'module')];
+    const [name, module] = [stringAt(entry, 'name'), stringAt(entry, 'module')];
     const run = runOf(entry);
     if (name === undefined || module === undefined || run === undefined || !sizes.includes(sizeOf(entry))) return [];
     // These runs need no configuration, so its path is only a placeholder.
@@ -144,9 +144,9 @@ function sizeOf(entry: JsonNode): string {
 
 function runOf(entry: JsonNode): Run | undefined {
   const args = member(entry, 'args');
-  const result = textOf(entry, 'result');
+  const result = stringAt(entry, 'result');
   if (args === undefined || (result !== 'ok' && result !== 'safety')) return undefined;
-  const [cinit, init, next] = ['cinit', 'init', 'next'].map((key) => textOf(args, key));
+  const [cinit, init, next] = ['cinit', 'init', 'next'].map((key) => stringAt(args, key));
   const length = numberOf(args, 'length');
   const inv = textsOf(args, 'inv');
   const features = textsOf(args, 'features');

@@ -1,6 +1,6 @@
 /** Finds the constants and constant definitions of a model that are small sets. */
-import { constantValue, levelOfOperator, type Model, orUndefined } from '../../checker/index.ts';
-import { calledDefinitions, elementsOf } from '../../runner/index.ts';
+import { constantValue, elementsOf, levelOfOperator, type Model, orUndefined } from '../../checker/index.ts';
+import { calledDefinitions } from '../../runner/index.ts';
 
 export interface ConstantSet {
   readonly name: string;

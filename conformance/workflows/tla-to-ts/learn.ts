@@ -7,6 +7,7 @@ import {
   bodyOf,
   compileProgram,
   constantValue,
+  elementsOf,
   type Heap,
   K_BOOL,
   K_FN,
@@ -28,7 +29,7 @@ import {
   usageError,
   type X,
 } from '../../checker/index.ts';
-import { elementsOf, fieldName, Witnesses } from '../../runner/index.ts';
+import { fieldName, Witnesses } from '../../runner/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import { type ApalacheType, readType, scalarOf } from '../../traces/index.ts';
 import { type Choice, choicesByAction, type Part, variablesIn } from './choices.ts';

@@ -1,6 +1,5 @@
 /** Formats TLA+ values as TypeScript literals of the generated types. */
-import { type Heap, K_FN, K_REC, K_SEQ, K_SET } from '../../checker/index.ts';
-import { elementsOf } from '../../runner/index.ts';
+import { elementsOf, type Heap, K_FN, K_REC, K_SEQ, K_SET } from '../../checker/index.ts';
 import { scalarOf } from '../../traces/index.ts';
 import { type Emitter, propertyName, quoted } from './emit.ts';
 import { emptyShape, type Shape } from './learn.ts';

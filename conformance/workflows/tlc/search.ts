@@ -190,7 +190,7 @@ function untilLate(isLate: () => boolean, options: CheckOptions, search: (option
   }
 }
 
-function optionsOf({ io, command, messages, options, behaviours }: TlcRun, start: Start): CheckOptions {
+function optionsOf({ io, command, messages, options }: TlcRun, start: Start): CheckOptions {
   let told = FIRST_PROGRESS - PROGRESS_PERIOD;
   const onProgress = (progress: Progress): void => {
     if (io.interrupted()) throw new Interrupted();

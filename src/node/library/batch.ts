@@ -16,7 +16,7 @@ export interface Header {
    */
   readonly version: number;
   readonly initial: Initial;
-  /** The `Box.floor` of the state, if this batch migrates it. Commit bb10dfab sets none, so its logs replay as they first ran. */
+  /** The `Box.floor` of the state, if this batch migrates it. Release 0.2.1 sets none, so its logs replay as they first ran. */
   readonly floor?: number | undefined;
 }
 

@@ -66,7 +66,7 @@ export function loadAll<V>(into: Loader<V>, pieces: readonly unknown[]): V | und
 export interface LogFormats<V, O> {
   /** The newest format that this version supports. */
   readonly latest: number;
-  /** The formats that servers of commit bb10dfab would execute differently, in ascending order. They wait until no member runs that release. */
+  /** The formats that servers of release 0.2.1 would execute differently, in ascending order. They wait until no member runs that release. */
   readonly breaks?: readonly number[];
   /** The term for a format in error messages. Default: `log format`. */
   readonly noun?: string;

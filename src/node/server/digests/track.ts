@@ -5,7 +5,7 @@ import type { Change, Key } from '../world/world.ts';
 /** A digest, and the number of client entries that were applied when it was taken. That position means the same on every server. */
 export type Sample = readonly [position: number, digest: number, reloaded?: number];
 
-/** Whether two samples of one position agree. See `Digest.reloaded`, which commit bb10dfab ignores. */
+/** Whether two samples of one position agree. See `Digest.reloaded`, which release 0.2.1 ignores. */
 export function agree([, a, reloadedA = a]: Sample, [, b, reloadedB = b]: Sample): boolean {
   return a === b || reloadedA === reloadedB;
 }

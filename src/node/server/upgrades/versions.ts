@@ -209,7 +209,7 @@ export class Versions<V, O> {
     this.enabled = Math.max(this.enabled, format);
   }
 
-  /** Limits a format to the newest one that may be enabled beside a server of commit bb10dfab. */
+  /** Limits a format to the newest one that may be enabled beside a server of release 0.2.1. */
   private beforeBreak(format: number): number {
     const next = this.p.formats.breaks?.find((n) => n > this.enabled);
     return next === undefined ? format : Math.min(format, next - 1);

@@ -81,7 +81,7 @@ interface Announcement {
   readonly stamp?: readonly [run: number, writes: number];
   /** The sender's log formats. */
   readonly formats?: readonly [supported: number, enabled: number];
-  /** Replaces the supported format during an upgrade. Commit bb10dfab neither sends nor reads it (see `LogFormats.breaks`). */
+  /** Replaces the supported format during an upgrade. Release 0.2.1 neither sends nor reads it (see `LogFormats.breaks`). */
   readonly supports?: unknown;
 }
 
