@@ -1,8 +1,6 @@
 /** Starts, simulates and backs up clusters. */
 export { commandLine, nodeAt, Writer, withNode } from './backup/client.ts';
 export { contents, writeThrough } from './backup/file.ts';
-export type { Folder } from './local/folder.ts';
-export { Members, Nodes } from './local/nodes.ts';
 export { type Cluster, type ClusterOptions, startCluster } from './local/start.ts';
 export { isReady, isServing, look, type Row } from './local/watch.ts';
 export { isRaftBinding, type Kit, raftBinding, withSchedule } from './raft-kit/binding.ts';
