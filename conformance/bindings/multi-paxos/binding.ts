@@ -39,6 +39,7 @@ import { scalarFields } from '../common/values.ts';
 import { observedModel } from '../system/model.ts';
 import { coreDeepModels, coreRuns } from './deep.ts';
 import { ACTIONS, type Variable } from './generated.ts';
+import { readModels } from './reads.ts';
 
 /** The module to check. The mutation runner passes a mutated copy of it. */
 export type Module = typeof code;
@@ -249,7 +250,7 @@ const multiPaxosModels = modelsOf('MCMultiPaxos', [
   { name: 'again' },
   { name: 'ballots_small' },
   { name: 'catchup', size: 'large' },
-  { name: 'reads', size: 'large' },
+  ...readModels,
   { name: 'ballots', size: 'large' },
   { name: 'slots', size: 'large' },
   { name: 'walks', size: 'walks' },

@@ -39,6 +39,7 @@ import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/
 import { recordSet, scalarFields } from '../common/values.ts';
 import { observedModel } from '../system/model.ts';
 import { ACTIONS, type Variable } from './generated.ts';
+import { readModels } from './reads.ts';
 import { coreRuns } from './runs.ts';
 
 /** The module under test, which is src/pull-raft or a mutant of it. */
@@ -216,14 +217,7 @@ const models = modelsOf('MCPullRaft', [
   { name: 'forked' },
   { name: 'late' },
   { name: 'commands' },
-  { name: 'reads_nonvoter' },
-  { name: 'reads', size: 'large' },
-  { name: 'rounds', size: 'large' },
-  { name: 'reads_pair' },
-  { name: 'reads_again' },
-  { name: 'heartbeats' },
-  { name: 'reads_large', size: 'large' },
-  { name: 'deposed', size: 'large' },
+  ...readModels,
   { name: 'deep', size: 'large' },
   { name: 'walks', size: 'walks' },
   { name: 'walks_strict', walks: { count: 3, depth: 200 } },

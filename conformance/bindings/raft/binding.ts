@@ -40,6 +40,9 @@ import { recordSet, scalarFields } from '../common/values.ts';
 import { observedModel } from '../system/model.ts';
 import { deepModels, runs } from './deep.ts';
 import { ACTIONS, type Variable } from './generated.ts';
+import { memberModels } from './members.ts';
+import { readModels } from './reads.ts';
+import { snapshotModels } from './snapshots.ts';
 import { raftWalks } from './walks.ts';
 
 /** The exports of src/raft that a binding of Raft.tla needs. A caller may pass a copy from an earlier release. */
@@ -191,33 +194,9 @@ const raftModels = modelsOf('MCRaft', [
   { name: 'deep', size: 'large' },
   { name: 'walks', size: 'walks' },
   { name: 'three_walks', walks: raftWalks(20, 250) },
-  // Reads.
-  { name: 'reads', size: 'large' },
-  { name: 'reads_learners' },
-  { name: 'stale' },
-  { name: 'reads_large', size: 'large' },
-  // Snapshots.
-  { name: 'snapshots', size: 'large' },
-  { name: 'snapshots_terms' },
-  { name: 'snapshots_membership' },
-  { name: 'snapshots_old' },
-  { name: 'terms_snapshots' },
-  { name: 'snapshots_large', size: 'large' },
-  // Membership changes.
-  { name: 'reverted' },
-  { name: 'membership' },
-  { name: 'removal' },
-  { name: 'promotion', size: 'large' },
-  { name: 'membership_terms', size: 'large' },
-  { name: 'leaves' },
-  { name: 'learner' },
-  { name: 'membership_large', size: 'large' },
-  { name: 'joint' },
-  { name: 'joint_terms' },
-  { name: 'joint_transfer' },
-  { name: 'joint_reads' },
-  { name: 'joint_snapshots' },
-  { name: 'joint_together' },
+  ...readModels,
+  ...snapshotModels,
+  ...memberModels,
   // CheckQuorum.
   { name: 'quorum' },
   { name: 'quorum_together' },

@@ -1,5 +1,6 @@
 /** Guards the rules by which CI reuses checks. A missing input would let a failing check pass. */
 import { readdirSync } from 'node:fs';
+import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { type Checkout, readCheckout } from '../../../scripts/ci/checkout.ts';
@@ -40,7 +41,10 @@ describe('the rules', () => {
     const imported = paths
       .filter((path) => /^(src|conformance\/bindings)\/.*\.ts$/.test(path))
       .flatMap((path) =>
-        [...checkout.read(path).matchAll(/ from '(?:\.\.\/)+(?:src\/)?([\w-]+)\//g)].map(([, to = '']) => ({ path, to: `src/${to}/` })),
+        [...checkout.read(path).matchAll(/ from '(\.\.\/[^']+)'/g)].map(([, to = '']) => ({
+          path,
+          to: posix.join(posix.dirname(path), to),
+        })),
       )
       .filter(({ path, to }) => PROTOCOLS.some((name) => name === areaOf(to)) && areaOf(path) !== areaOf(to));
     expect(imported.filter(({ path, to }) => areaOf(path) !== 'servers' || !isInput(to))).toEqual([]);

@@ -1,6 +1,5 @@
 /** Takes single steps from any state that it has seen. It evaluates one move and checks one successor, which is far cheaper than expanding the state. */
-import type { Program, Sink } from '../../compile/program/program.ts';
-import { all } from '../expand.ts';
+import type { Predicate, Program, Sink } from '../../compile/program/program.ts';
 import type { Move } from './moves.ts';
 
 /** A state, and the action instance that led to it. That is -1 for an initial state. */
@@ -31,6 +30,8 @@ export function stepsTo(place: Place): readonly Step[] {
   for (let { step } = place; step !== undefined; step = step.from.step) steps.push(step);
   return steps.reverse();
 }
+
+const holds = (predicates: readonly Predicate[]): boolean => predicates.every((p) => p.holds());
 
 export class Scout implements Sink {
   action = -1;
@@ -82,8 +83,8 @@ export class Scout implements Sink {
   take(): void {
     const { program, wanted } = this;
     if (wanted === undefined) return;
-    const violates = this.checks && !(all(program.invariants) && all(program.impliedActions));
-    if (!violates && !(all(program.constraints) && all(program.actionConstraints))) return;
+    const violates = this.checks && !(holds(program.invariants) && holds(program.impliedActions));
+    if (!violates && !(holds(program.constraints) && holds(program.actionConstraints))) return;
     const row = new Int32Array(program.rowLength());
     program.store(row, 0);
     const { instance, fpA, fpB, step } = wanted;
