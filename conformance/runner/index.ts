@@ -6,6 +6,7 @@ export { LiveModel } from './adapters/model.ts';
 export { requireFields, toJson } from './adapters/to-json.ts';
 export { Values } from './adapters/values.ts';
 export { fieldName, Witnesses } from './adapters/witnesses.ts';
+export { actionText, callText } from './compare/action-text.ts';
 export {
   type Abstraction,
   type AnyBinding,
@@ -92,7 +93,6 @@ export { boundsText, namedSubject, type Subject, settingsOf, subjectOf } from '.
 export { constantsIn, falseGuards, type Guard, guardText } from './replay/guards.ts';
 export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
 export { failureText } from './replay/text.ts';
-export { actionText, callText } from './report/action.ts';
 export { codePlace, type SourceReader, sourceProblem } from './report/code-place.ts';
 export { definitionsIn } from './report/definitions.ts';
 export { type Difference, differences, messageText, stateDifferences } from './report/diff.ts';

@@ -4,8 +4,8 @@
  */
 import { TlaError } from '../../checker/index.ts';
 import { getOrCompute, truncate } from '../../support/index.ts';
+import { callText } from '../compare/action-text.ts';
 import type { Waiting } from '../compare/waiting.ts';
-import { callText } from '../report/action.ts';
 import {
   type Action,
   type Driver,

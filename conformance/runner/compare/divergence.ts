@@ -6,7 +6,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { compileProgram, formatLoc, loadValues, type OpSym, type Program, successorsOf } from '../../checker/index.ts';
 import { attempt, messageOf } from '../../support/index.ts';
-import { callText } from '../report/action.ts';
+import { callText } from './action-text.ts';
 import type { HelperCall } from './binding.ts';
 import { calledDefinitions } from './called.ts';
 import { miscalled } from './fit.ts';

@@ -6,7 +6,7 @@ import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { type ActionInstance, formatLoc, K_MODEL, K_STR, levelOfOperator, type Program } from '../../checker/index.ts';
 import { counted, getOrCompute, groupBy, messageOf } from '../../support/index.ts';
-import { callText } from '../report/action.ts';
+import { callText } from './action-text.ts';
 import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
 import { calledDefinitions } from './called.ts';
 import { entryOf } from './cast.ts';

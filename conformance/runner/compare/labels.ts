@@ -1,7 +1,7 @@
 /** A label is a number for a step of the specification: an action's name with the values of its parameters. */
 import type { ActionLabel, Program } from '../../checker/index.ts';
 import { getOrCompute, groupBy, oneLine } from '../../support/index.ts';
-import { actionText, callText } from '../report/action.ts';
+import { actionText, callText } from './action-text.ts';
 import type { SpecStep } from './binding.ts';
 import { Recent } from './recent.ts';
 

@@ -12,8 +12,8 @@ import {
   usageError,
 } from '../../checker/index.ts';
 import { getOrCompute, once, oneLine, truncate } from '../../support/index.ts';
-import { callText } from '../report/action.ts';
 import { Abstractions, type PartCombiner, type PartValue } from './abstraction.ts';
+import { callText } from './action-text.ts';
 import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';
 import { entryOf, type TlaValue } from './cast.ts';
 import { Choices } from './choices.ts';

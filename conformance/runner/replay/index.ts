@@ -7,6 +7,7 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { type ActionLabel, type Heap, initialStatesOf, type Program, successorsOf, usageError } from '../../checker/index.ts';
 import { stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
+import { callText } from '../compare/action-text.ts';
 import type { Binding } from '../compare/binding.ts';
 import { divergenceOf, pathStep } from '../compare/divergence.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';
@@ -16,7 +17,6 @@ import { pairKey } from '../compare/reached.ts';
 import type { Divergence, LockstepResult, PathStep } from '../compare/result.ts';
 import { type CodeSuccessor, type Pair, Sides } from '../compare/sides.ts';
 import { atOnce, type Waiting } from '../compare/waiting.ts';
-import { callText } from '../report/action.ts';
 import { stateDifferences } from '../report/diff.ts';
 
 /** Describes where a trace goes wrong when the specification and the code agree with each other but the code cannot follow it. */
