@@ -105,11 +105,14 @@ export function withSchedule(binding: AnyBinding, schedule: string): RaftBinding
 
 /** The network carries a child's `message` and `payload` together, and reports show only the first. */
 function childNodes(driver: ChildDriver): Nodes {
+  const due = new Map<string, boolean>();
   function* ask(request: Parameters<ChildDriver['keep']>[0]): ReturnType<Nodes['step']> {
     const seen = yield* driver.keep(request);
     if ('error' in seen) return seen;
     const { kit, ...variables } = seen.variables;
-    return { variables, status: statusOf(kit ?? {}), sent: seen.sent?.map(({ to, ...parts }) => ({ to, message: parts })) };
+    const status = statusOf(kit ?? {});
+    due.set(request.node, status.due);
+    return { variables, status, sent: seen.sent?.map(({ to, ...parts }) => ({ to, message: parts })) };
   }
   return {
     get pending() {
@@ -117,6 +120,7 @@ function childNodes(driver: ChildDriver): Nodes {
     },
     create: (node, names) => ask({ node, create: { peers: names.filter((name) => name !== node) } }),
     step: (node, step) => ask({ node, step: step.type === 'Deliver' ? { ...step, ...typedAs<Fields>(step.message) } : step }),
+    isDue: (node) => due.get(node) === true,
     content: (parts) => typedAs<Fields>(parts).message ?? typedAs<Fields>(parts).payload,
     // biome-ignore lint/correctness/useYield: only nodes in this thread must wait for their teardown
     *close() {

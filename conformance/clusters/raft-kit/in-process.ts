@@ -36,6 +36,10 @@ interface Life<N> {
 const CALL_TIMEOUT_MS = 1000;
 const WAIT_MS = 10;
 
+function hasDueTimer<N>({ clock }: Life<N>): boolean {
+  return [...clock.timers.values()].some((timer) => timer.due <= clock.now + WAIT_MS);
+}
+
 export class InProcessNodes<N, M> implements Nodes {
   readonly refusals: Map<Input['type'], string> = new Map();
   private readonly adapter: RaftAdapter<N, M>;
@@ -53,6 +57,10 @@ export class InProcessNodes<N, M> implements Nodes {
     this.supports = HOOKS.filter((hook) => adapter[hook]);
   }
 
+  get refusal(): string | undefined {
+    return this.refusals.get('Submit');
+  }
+
   get pending(): string | undefined {
     return this.tracker.pending;
   }
@@ -66,6 +74,11 @@ export class InProcessNodes<N, M> implements Nodes {
   step(name: string, input: Input): Waiting<Output | Failure> {
     this.pauses = { reached: 0, held: input.pause ?? 0 };
     return this.observed(this.act(name, input));
+  }
+
+  isDue(name: string): boolean {
+    const life = this.lives.get(name);
+    return life !== undefined && hasDueTimer(life);
   }
 
   content(message: unknown): unknown {
@@ -225,8 +238,8 @@ export class InProcessNodes<N, M> implements Nodes {
       // `read` may use the storage, and must not be held.
       this.pauses.held = 0;
       const variables = yield* this.read(life);
-      const { clock, outbox, answers, paused } = life;
-      const due = [...clock.timers.values()].some((timer) => timer.due <= clock.now + WAIT_MS);
+      const { outbox, answers, paused } = life;
+      const due = hasDueTimer(life);
       return {
         variables,
         sent: outbox.splice(0),

@@ -61,9 +61,13 @@ export interface Nodes {
   readonly pending: string | undefined;
   /** The last error with which a node refused each type of input. */
   readonly refusals?: ReadonlyMap<Input['type'], string>;
+  /** The refusal of `Submit`, under its name in release 0.2.1. */
+  readonly refusal?: string | undefined;
   /** Replaces the node of this name with a new one. */
   create(name: string, names: readonly string[]): Waiting<Output | Failure>;
   step(name: string, input: Input): Waiting<Output | Failure>;
+  /** The `due` of the node's last status. */
+  isDue(name: string): boolean;
   /** The content of a message, for reports. */
   content(message: unknown): unknown;
   close(): Waiting<void>;

@@ -12,7 +12,8 @@ export interface TraceOptions<A, V> extends Pick<LiveOptions, 'protocol' | 'time
 }
 
 export interface TraceBinding extends LiveBinding {
-  readonly actionOf: TraceOptions<unknown, unknown>['actionOf'];
+  /** Callers written for release 0.2.1 pass no picks. */
+  readonly actionOf: ((state: unknown, previous: unknown, picks?: Readonly<Record<string, unknown>>) => unknown) | undefined;
 }
 
 const NEED_SPEC: readonly string[] = ['spec', 'models', 'relation', 'source', 'network', 'deviations', 'concurrency', 'replay'];

@@ -57,6 +57,9 @@ export interface CodeKey {
   readonly formB: number;
 }
 
+/** A fingerprint without the form. */
+export type DataKey = Pick<CodeKey, 'keyA' | 'keyB'>;
+
 const EMPTY: CodeKey = { keyA: 0, keyB: 0, formA: 0, formB: 0 };
 
 /** Type tags, so that values such as the number 1.5 and the string "1.5" get different hashes. */
@@ -144,7 +147,7 @@ export class CodeHash {
    * undefined if the state still has the fingerprint `key`.
    * @param fields an earlier shallow copy of the state
    */
-  changedIn(state: unknown, key: CodeKey, fields: object): string | undefined {
+  changedIn(state: unknown, key: DataKey, fields: object): string | undefined {
     if (!isObject(state) || this.stillHas(state, key)) return undefined;
     const [before, after] = [asRecord(fields), asRecord(state)];
     return (
@@ -152,7 +155,7 @@ export class CodeHash {
     );
   }
 
-  private stillHas(x: object, key: CodeKey): boolean {
+  private stillHas(x: object, key: DataKey): boolean {
     this.caches = false;
     try {
       const { keyA, keyB } = this.rehash(x);

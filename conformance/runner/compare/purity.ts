@@ -4,11 +4,11 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { attempt } from '../../support/index.ts';
-import type { CodeHash, CodeKey } from './code-hash.ts';
+import type { CodeHash, DataKey } from './code-hash.ts';
 import { BindingError } from './misfit.ts';
 
 /** A state with the fingerprint that it had when it was found. */
-interface Stored<S> extends CodeKey {
+interface Stored<S> extends DataKey {
   readonly state: S;
 }
 

@@ -222,7 +222,9 @@ export class Comparison {
     const before = this.checker.getPropertiesOfType(old).filter((symbol) => !isPrivate(symbol) && !isPrototype(symbol));
     const problems = before.flatMap((symbol) => this.property(symbol, today.get(nameOf(symbol)), now, use, `${path}.${nameOf(symbol)}`));
     const names = new Set(before.map(nameOf));
-    if (use === 'taken') {
+    // Only the class itself can make an instance with private members, so every instance has the new members too.
+    const isInstance = ((old.symbol?.flags ?? 0) & ts.SymbolFlags.Class) !== 0 && [...today.values()].some(isPrivate);
+    if (use === 'taken' && !isInstance) {
       for (const [name, symbol] of today) {
         if (!names.has(name) && !isOptional(symbol) && !isPrivate(symbol)) problems.push(`${path}.${name} is needed now`);
       }
