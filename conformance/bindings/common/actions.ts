@@ -1,6 +1,7 @@
 /** Builds the tables that map the code's actions to the steps of a specification. */
+import { asGiven } from '../../../src/core/assert.ts';
 import { at, kept, type Model, mapOf, mapValues, type Tagged } from '../../../src/core/index.ts';
-import { type SpecStep, type Tla, type TlaValue, typedAs } from '../../runner/index.ts';
+import type { SpecStep, Tla, TlaValue } from '../../runner/index.ts';
 import type { ActionPattern, Run } from './deep.ts';
 
 /** Maps an action of the code to one step of a specification. */
@@ -35,7 +36,7 @@ export function sameActions<const T extends Readonly<Record<string, readonly str
   const entry = (name: string) => (a: Readonly<Record<string, Parameter>>) => [
     specStepWith(t, name, ...at(actions, name).map((field) => at(a, field))),
   ];
-  return typedAs(mapOf(Object.keys(actions), entry));
+  return asGiven(mapOf(Object.keys(actions), entry));
 }
 
 /** An action of server `i`. It has at most one more parameter, which is a server, a term, a value, a read or a set of servers. */
@@ -108,6 +109,6 @@ export function prefixed<P extends string, K extends string, Added extends strin
   all: readonly K[],
   added: readonly Added[],
 ): Renaming<Added | `${P}${Exclude<K, Added>}`> {
-  const nameOf = (type: string) => added.find((name) => name === type) ?? typedAs<`${P}${Exclude<K, Added>}`>(prefix + type);
+  const nameOf = (type: string) => added.find((name) => name === type) ?? asGiven<`${P}${Exclude<K, Added>}`>(prefix + type);
   return renaming(all.map(nameOf), nameOf);
 }

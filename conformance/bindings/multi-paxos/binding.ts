@@ -1,4 +1,5 @@
 /** Binds spec/multi-paxos/MultiPaxos.tla to src/multi-paxos, variable by variable and action by action. */
+import { asGiven } from '../../../src/core/assert.ts';
 import { type Assembly, assert, at, items, type List, none, type Tagged } from '../../../src/core/index.ts';
 import type {
   Cast,
@@ -29,7 +30,6 @@ import {
   type Plain,
   type Tla,
   type TlaValue,
-  typedAs,
 } from '../../runner/index.ts';
 import { actionTable, type StepOf } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
@@ -59,7 +59,7 @@ export const EXTENDED_ACTIONS = [
   'ReceiveChunk',
 ] as const;
 
-export const CORE_ACTIONS: readonly (keyof typeof ACTIONS)[] = typedAs(Object.keys(ACTIONS));
+export const CORE_ACTIONS: readonly (keyof typeof ACTIONS)[] = asGiven(Object.keys(ACTIONS));
 
 /** The actions of snapshots and membership changes. */
 export const FEATURE_ACTIONS = ['TakeSnapshot', 'SendSnapshot', 'InstallSnapshot', 'GoOnProposing', 'HandOver', 'Retire'] as const;
