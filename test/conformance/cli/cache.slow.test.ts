@@ -1,5 +1,5 @@
 /** `--cache` must never change a result. Each run gets a new copy of the project, so these tests also move the project. */
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it, vi } from 'vitest';
@@ -107,7 +107,8 @@ it.for([
 ])('$argv stores nothing: $note', async ({ argv, rule = 'TRUE', note }) => {
   const folder = project({ 'Rules.tla': `---- MODULE Rules ----\nEXTENDS TLC, Naturals\nMayRelease == ${rule}\n====\n` });
   const { code, err } = await folder.run([...argv, '--cache', 'cache']);
-  expect([code, folder.list().filter((name) => name.startsWith('cache'))]).toEqual([note === '' ? 21 : 0, []]);
+  // A recursive listing would follow the link to the repository, where other tests create and delete folders.
+  expect([code, readdirSync(folder.path).filter((name) => name.startsWith('cache'))]).toEqual([note === '' ? 21 : 0, []]);
   expect(err).toContain(note);
 });
 
