@@ -19,6 +19,7 @@ export {
   withOthers,
   withPlace,
 } from './common/errors.ts';
+export { getOrCompute } from './common/memo.ts';
 // The text of expressions.
 export { codeOf, writtenText } from './common/source-text.ts';
 export { type ActionCoverage, type Counted, type GuardCoverage, neverDecides } from './compile/actions/guards.ts';

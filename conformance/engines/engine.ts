@@ -14,12 +14,6 @@ export interface Capabilities {
   /** Whether it checks every reachable state, or every behaviour up to a length. */
   readonly check: 'exhaustive' | 'bounded';
   readonly simulate: boolean;
-  /** Whether it checks temporal properties with fairness. */
-  readonly liveness: boolean;
-  /** Whether it reports generated and distinct states and the depth. */
-  readonly counts: boolean;
-  /** Its traces name the action of each step. */
-  readonly actionNames: boolean;
   /** Whether it counts how often each action was taken. */
   readonly coverage: boolean;
 }

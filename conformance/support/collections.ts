@@ -29,20 +29,6 @@ export function pairUp<L, R>(left: readonly L[], right: readonly R[], fits: (lef
   return true;
 }
 
-/** Returns the value for a key. A missing value is computed and stored. */
-export function getOrCompute<K, V>(
-  cache: { get(key: K): V | undefined; set(key: K, value: V): void },
-  key: K,
-  compute: () => NoInfer<V>,
-): V {
-  let value = cache.get(key);
-  if (value === undefined) {
-    value = compute();
-    cache.set(key, value);
-  }
-  return value;
-}
-
 /** Delays `make` until the first call, and then keeps its result. */
 export function once<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;

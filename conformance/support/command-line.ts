@@ -22,12 +22,9 @@ export const lockstepCommand: () => string = once(() => lockstepCommandIn(undefi
  * The words that start this installation of Lockstep in a folder. LOCKSTEP_COMMAND overrides them, for example in a wrapper script.
  * @param folder undefined means the current folder
  */
-export function lockstepCommandIn(
-  folder: string | undefined,
-  env: NodeJS.ProcessEnv = process.env,
-  root: string = packageOf().root,
-): string {
+export function lockstepCommandIn(folder: string | undefined, env: NodeJS.ProcessEnv = process.env): string {
   if (env.LOCKSTEP_COMMAND !== undefined && env.LOCKSTEP_COMMAND !== '') return env.LOCKSTEP_COMMAND;
+  const { root } = packageOf();
   const place = real(folder ?? process.cwd());
   // In a clone, this script also rebuilds, so the command runs the code as it is now.
   if (place === real(root) && existsSync(join(root, 'scripts', 'build.ts'))) return 'npm run lockstep --';

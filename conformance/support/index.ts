@@ -1,6 +1,7 @@
 /** General helpers. These exports also run in a browser. */
 
-export { attempt, getOrCompute, groupBy, once, pairUp, uniqueBy } from './collections.ts';
+export { getOrCompute } from '../checker/index.ts';
+export { attempt, groupBy, once, pairUp, uniqueBy } from './collections.ts';
 export { anySeed, DEPTH } from './random.ts';
 export { stopwatch } from './stopwatch.ts';
 export { decodeText, GZIP, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';

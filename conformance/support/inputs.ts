@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, sep } from 'node:path';
-import { getOrCompute } from './collections.ts';
+import { getOrCompute } from '../checker/index.ts';
 import { folderOfProtocol, packageOf } from './package.ts';
 import { isBuilt } from './threads.ts';
 

@@ -29,8 +29,8 @@ export function takeName(r: Reader, what = 'a name'): Token {
 }
 
 /** Consumes the name that a definition or a declaration introduces. */
-export function takeNewName(r: Reader, what?: string): Token {
-  const token = takeName(r, what);
+export function takeNewName(r: Reader): Token {
+  const token = takeName(r);
   if (builtinValues.has(token.text))
     throw new TlaError('parse', `${token.text} is built in and cannot be defined`, spanOf(r, token, token));
   return token;

@@ -75,7 +75,6 @@ class Tracked {
   replicated = 0;
   paused = 0;
   isOverlapping = false;
-  isDue = false;
 }
 
 export class Cluster {
@@ -136,7 +135,7 @@ export class Cluster {
   }
 
   isDue(name: string): boolean {
-    return this.node(name).isDue;
+    return this.setup.nodes.isDue(name);
   }
 
   /** The nodes that believe that they lead, newest term first. */
@@ -243,7 +242,7 @@ export class Cluster {
   private prepare(step: Step, received: Message | undefined): Input | undefined {
     const { faults, names } = this.setup;
     const { type, node } = step;
-    const { view, paused, isDue, isOverlapping } = this.node(node);
+    const { view, paused, isOverlapping } = this.node(node);
     // An overlapping message may depose the leader first.
     const leads = view.state === 'Leader' && !isOverlapping;
     const [voters] = view.members;
@@ -251,7 +250,7 @@ export class Cluster {
       case 'timer':
         return { type: 'Tick' };
       case 'wait':
-        return isDue || isOverlapping ? { type: 'Wait' } : undefined;
+        return this.isDue(node) || isOverlapping ? { type: 'Wait' } : undefined;
       case 'resume':
         return paused > 0 ? { type: 'Resume' } : undefined;
       case 'submit':
@@ -289,7 +288,7 @@ export class Cluster {
     const { status, sent = [] } = output;
     for (const feature of status.supports) features.add(feature);
     if (status.pauses > 0) features.add('pause');
-    Object.assign(this.node(name), { paused: status.paused, isDue: status.due });
+    this.node(name).paused = status.paused;
     try {
       this.updateView(name, output);
     } catch (error) {

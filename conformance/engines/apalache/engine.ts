@@ -32,7 +32,7 @@ export async function apalacheEngine(path: string, options: ApalacheEngineOption
     name: 'apalache',
     version,
     unsound,
-    capabilities: { check: 'bounded', simulate: true, liveness: false, counts: false, actionNames: false, coverage: false },
+    capabilities: { check: 'bounded', simulate: true, coverage: false },
     check: async (question) => withUnsoundness(await ask(program, version, options, question), unsound),
   };
 }

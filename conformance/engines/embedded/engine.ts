@@ -28,7 +28,7 @@ export function embeddedEngine(): Engine {
   return {
     name: 'embedded',
     version,
-    capabilities: { check: 'exhaustive', simulate: true, liveness: true, counts: true, actionNames: true, coverage: true },
+    capabilities: { check: 'exhaustive', simulate: true, coverage: true },
     check: (question) => check(question, version),
   };
 }

@@ -34,7 +34,7 @@ export async function tlcEngine(options: TlcOptions): Promise<Engine> {
     name: 'tlc',
     version,
     unsound,
-    capabilities: { check: 'exhaustive', simulate: true, liveness: true, counts: true, actionNames: true, coverage: true },
+    capabilities: { check: 'exhaustive', simulate: true, coverage: true },
     check: async (question) => withUnsoundness(await ofEngine('tlc', check(installed, question)), unsound),
   };
 }

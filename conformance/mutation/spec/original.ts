@@ -74,7 +74,7 @@ export function filesOf({ spec, modules }: ModelSources): readonly Source[] {
 }
 
 /** The names by which a check of the model can fail, apart from errors. */
-export function propertiesOf(model: Model): readonly string[] {
+export function propertyNames(model: Model): readonly string[] {
   const { invariants, impliedInits, impliedActions, liveness, postconditions, checkDeadlock } = model;
   const names = [...invariants, ...impliedInits, ...impliedActions, ...liveness, ...postconditions].map(({ name }) => name);
   return [...new Set([...names, ...(checkDeadlock ? [DEADLOCK] : [])])];
@@ -106,7 +106,7 @@ export class Original {
     const learned = learnLayout(model);
     this.layout = this.permutations.length === 0 ? learned : symmetricLayout(model, learned, this.permutations);
     this.mutants = new Mutants(model, filesOf(checked.sources));
-    this.properties = propertiesOf(model);
+    this.properties = propertyNames(model);
     const formulas = [...(model.next === undefined ? [] : [model.next]), ...model.invariants];
     this.checksMoreThanGraph =
       model.liveness.length + model.postconditions.length > 0 || formulas.some(({ x }) => analysis.dependsOnRun(x));

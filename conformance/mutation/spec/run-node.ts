@@ -11,7 +11,7 @@ import { changedLines } from '../changes-node.ts';
 import { type Job, undecided } from './judge.ts';
 import { acceptedSurvivors } from './known-node.ts';
 import { KINDS, type Kind, Mutants, type SpecMutant } from './mutants.ts';
-import { type CheckedModel, filesOf, loadSetup, type ModelSetup, propertiesOf } from './original.ts';
+import { type CheckedModel, filesOf, loadSetup, type ModelSetup, propertyNames } from './original.ts';
 import type { SpecReport } from './report.ts';
 
 export interface SpecRequest {
@@ -107,7 +107,7 @@ export async function mutateSpecification(request: SpecRequest, watcher: SpecWat
     selected: wanted.map(({ id }) => id),
     reports: mutants.map((mutant) => ({ ...(reports.get(mutant.id) ?? undecided(mutant)), reason: known.reasons.get(mutant.id) })),
     models: loaded.map(({ setup, model }, i) => ({ name: setup.name, distinct: models[i]?.distinct ?? 0, bounds: boundsText(model) })),
-    properties: [...new Set(loaded.flatMap(({ model }) => propertiesOf(model)))],
+    properties: [...new Set(loaded.flatMap(({ model }) => propertyNames(model)))],
     hasTable: request.verdictsOnly !== true,
     notes,
     stop,

@@ -62,8 +62,8 @@ export function outerVariables(x: object): NamedValues {
   if (closed.has(x)) return [];
   const names = new Set(Function.prototype.toString.call(x).match(/(?<![^.]\.|[\p{ID_Continue}$])[\p{ID_Continue}$]+/gu));
   const found = inspected(x, ({ internalProperties, privateProperties = [] }) => {
-    const scopes = propertiesOf(internalProperties?.find(({ name }) => name === '[[Scopes]]')?.value)?.result ?? [];
-    const variables = scopes.flatMap(({ value }) => (value?.description === 'Global' ? [] : (propertiesOf(value)?.result ?? [])));
+    const scopes = remoteProperties(internalProperties?.find(({ name }) => name === '[[Scopes]]')?.value)?.result ?? [];
+    const variables = scopes.flatMap(({ value }) => (value?.description === 'Global' ? [] : (remoteProperties(value)?.result ?? [])));
     // Each name counts once, because an inner variable hides an outer one.
     return [...variables.filter(({ name }) => names.delete(name)), ...privateProperties];
   });
@@ -75,7 +75,7 @@ export function outerVariables(x: object): NamedValues {
 function inspected(x: object, select: (all: Properties) => readonly Property[]): NamedValues | undefined {
   debug ??= connect();
   box.target = x;
-  const all = propertiesOf(callOnBox('function () { return this.target; }', []));
+  const all = remoteProperties(callOnBox('function () { return this.target; }', []));
   // Accessors have no value of their own.
   const fields = all && select(all).filter(({ value }) => value !== undefined);
   callOnBox('function (...values) { this.values = values; }', fields?.flatMap(({ value }) => value ?? []) ?? []);
@@ -92,7 +92,7 @@ function callOnBox(functionDeclaration: string, values: readonly Runtime.RemoteO
   return result;
 }
 
-function propertiesOf(object: Runtime.RemoteObject | undefined): Properties | undefined {
+function remoteProperties(object: Runtime.RemoteObject | undefined): Properties | undefined {
   let all: Properties | undefined;
   if (object?.objectId === undefined) return undefined;
   debug?.session.post('Runtime.getProperties', { objectId: object.objectId, ownProperties: true }, (error, answer) => {

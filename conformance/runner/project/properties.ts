@@ -26,7 +26,7 @@ interface Property {
   readonly x: X;
 }
 
-function propertiesOf(model: Model): readonly Property[] {
+function configuredProperties(model: Model): readonly Property[] {
   const of = (kind: Property['kind'], scope: Property['scope'], all: Model['invariants']): readonly Property[] =>
     all.map(({ name, x }) => ({ kind, scope, name, x }));
   return [
@@ -50,7 +50,7 @@ function summaryOf({ checkDeadlock }: Model, checked: readonly Property[], other
 
 /** The summary of a run that checks no property. */
 export function uncheckedProperties(model: Model): PropertySummary {
-  return summaryOf(model, [], propertiesOf(model));
+  return summaryOf(model, [], configuredProperties(model));
 }
 
 export class Properties {
@@ -70,7 +70,7 @@ export class Properties {
     // With `refines`, a step of the code may be several steps, which an action property need not allow.
     const isChecked = ({ scope, x }: Property): boolean =>
       scope !== 'behaviour' && (scope !== 'step' || relation === 'identical') && !this.analysis.dependsOnRun(x);
-    this.all = propertiesOf(model);
+    this.all = configuredProperties(model);
     this.checked = this.all.filter(isChecked);
     this.program = compileProgram({ ...withoutProperties(model), init: undefined, next: undefined }, plainLayout(model.module));
   }

@@ -41,7 +41,7 @@ export function fake(name: EngineName, says: Words | ((question: Question) => Wo
   return {
     name,
     version: `${name}-1`,
-    capabilities: { check, simulate: false, liveness: true, counts: check === 'exhaustive', actionNames: true, coverage: false },
+    capabilities: { check, simulate: false, coverage: false },
     check: async (question) => answer(name, typeof says === 'function' ? await says(question) : says),
   };
 }
