@@ -196,7 +196,7 @@ function operatorFunction(g: Gen, { op, loc }: OpArg, how: Passing, ctx: Ctx): s
   return `(${names.join(', ')}) => {\n${inner.block.out}\nreturn ${js};\n}`;
 }
 
-/** Writes `function name(p1, ...) {...}` to the block of `ctx`. */
+/** Writes `function name(p_1, ...) {...}` to the block of `ctx`. */
 function operatorBody(g: Gen, op: OpSym, name: string, passing: readonly Passing[], ctx: Ctx): void {
   const inner = g.loop(ctx);
   const { names, env } = receive(g, op.params, passing, ctx.env);

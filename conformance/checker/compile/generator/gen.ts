@@ -117,9 +117,10 @@ export class Gen {
     return inner;
   }
 
+  /** A fresh name. The underscore keeps it apart from names that are numbered elsewhere, such as the parameter `p1`. */
   name(prefix: string): string {
     this.counter += 1;
-    return `${prefix}${this.counter}`;
+    return `${prefix}_${this.counter}`;
   }
 
   /** Compiles an expression in its cheapest representation. */

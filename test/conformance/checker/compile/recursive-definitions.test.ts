@@ -52,3 +52,16 @@ it('ENABLED of an action that is passed as an argument to a recursive operator i
   const rule = "LET RECURSIVE Can(_, _) Can(n, A) == IF n = 0 THEN ENABLED A ELSE Can(n - 1, A) IN ~Can(1, x' = 5)";
   expect(check("x' = 1 /\\ y' = 1", rule).error?.errorClass).toBe('unsupported');
 });
+
+it.each([1, 4, 8, 12, 16])('a recursive operator inside ENABLED or a composition sees all %i bound variables around it', (count) => {
+  const names = Array.from({ length: count }, (_, i) => `b${i}`);
+  const sum = names.join(' + ');
+  const recursion = (base: string) => `(LET RECURSIVE F(_) F(k) == IF k = 0 THEN ${base} ELSE F(k - 1) IN F(x))`;
+  const bound = `\\E ${names} \\in {1} :`;
+  for (const assignment of [recursion(`x' = ${sum}`), `x' = ${recursion(sum)}`]) {
+    const step = `(${assignment} /\\ y' = ${count})`;
+    expect(check(`${bound} ${step} \\cdot (UNCHANGED <<x, y>>)`)).toMatchObject({ verdict: 'ok', distinct: 2 });
+    const rule = `~${bound} ENABLED (${step} /\\ x' = y')`;
+    expect(check("x' = 1 /\\ y' = 1", rule)).toMatchObject({ verdict: 'safety', property: 'Rule' });
+  }
+});
