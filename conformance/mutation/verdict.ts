@@ -89,10 +89,12 @@ export function changeHash(seen: Map<string, number>, description: readonly stri
  */
 export type MutationVerdict = 'ok' | 'survived' | 'false-alarm' | 'incomplete';
 
+const isFalseAlarm = (r: MutantReport): boolean => r.verdict === 'killed' && r.control;
+
 /** Returns the worst verdict of the reports. A run without reports is incomplete. */
 export function overall(reports: readonly MutantReport[]): MutationVerdict {
   if (reports.some((r) => r.verdict === 'survived' && r.reason === undefined)) return 'survived';
-  if (reports.some((r) => r.verdict === 'killed' && r.control)) return 'false-alarm';
+  if (reports.some(isFalseAlarm)) return 'false-alarm';
   return reports.length === 0 || reports.some((r) => r.verdict === 'incomplete') ? 'incomplete' : 'ok';
 }
 
@@ -103,4 +105,10 @@ export function overall(reports: readonly MutantReport[]): MutationVerdict {
 export function scoreOf(reports: readonly Pick<MutantReport, 'verdict'>[]): number | undefined {
   const scored = reports.filter((r) => r.verdict !== 'equivalent');
   return scored.length === 0 ? undefined : Math.floor((100 * scored.filter((r) => r.verdict === 'killed').length) / scored.length);
+}
+
+/** The verdict if a score of `minScore` is enough. No score excuses a false alarm. */
+export function verdictByScore(reports: readonly MutantReport[], minScore: number): MutationVerdict {
+  if (reports.some(isFalseAlarm)) return 'false-alarm';
+  return (scoreOf(reports) ?? 0) >= minScore ? 'ok' : 'survived';
 }

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
-import { type MutationVerdict, overall, scoreOf } from '../../mutation/index.ts';
+import { type MutationVerdict, overall, scoreOf, verdictByScore } from '../../mutation/index.ts';
 import { BINDING_FILES, bindingFileIn, isInLockstep, type Report } from '../../runner/index-node.ts';
 import { stopwatch } from '../../support/index.ts';
 import { foundIn, lockstepCommand, type Shares, shellLine } from '../../support/index-node.ts';
@@ -135,12 +135,9 @@ function isInterrupted(found: Found): boolean {
 /** The verdict that decides the exit code. */
 function verdictOf(found: Found): MutationVerdict {
   const reports = found.reports.filter((r) => r.unloadable !== true);
-  const verdict = overall(reports);
+  const verdict = found.minScore === undefined ? overall(reports) : verdictByScore(reports, found.minScore);
   if (verdict === 'false-alarm' || (found.kind !== 'specification' && found.minScore === undefined)) return verdict;
-  const score = scoreOf(reports);
-  if (score === undefined || isInterrupted(found)) return 'incomplete';
-  if (found.minScore === undefined) return verdict;
-  return score >= found.minScore ? 'ok' : 'survived';
+  return scoreOf(reports) === undefined || isInterrupted(found) ? 'incomplete' : verdict;
 }
 
 type Style = Pick<MutateFlags, 'json' | 'wholeStates'>;

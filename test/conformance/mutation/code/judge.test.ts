@@ -6,7 +6,7 @@ import { anySubject, type Properties } from '../../../../conformance/mutation/ca
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';
 import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
-import { type MutantReport, overall } from '../../../../conformance/mutation/verdict.ts';
+import { type MutantReport, overall, verdictByScore } from '../../../../conformance/mutation/verdict.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 
 /** All mutants share one compiled program, as in a real run. */
@@ -230,5 +230,12 @@ describe('the verdict', () => {
     expect(overall([])).toBe('incomplete');
     expect(overall([of(control, ['killed']), undecided, killed])).toBe('false-alarm');
     expect(overall([survived, undecided, of(control, ['killed'])])).toBe('survived');
+  });
+
+  it('a sufficient score excuses a survivor, but not a false alarm beside it', () => {
+    const half = [of(bug, ['killed']), of(bug, ['identical'])];
+    expect(verdictByScore(half, 50)).toBe('ok');
+    expect(verdictByScore(half, 51)).toBe('survived');
+    expect(verdictByScore([...half, of(control, ['killed'])], 50)).toBe('false-alarm');
   });
 });
