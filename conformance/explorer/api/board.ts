@@ -6,10 +6,13 @@ import { commonVoters } from './voters.ts';
 
 export const isLeader = ({ role }: ServerScene): boolean => /lead|primary/i.test(role);
 
+function roleInProse({ role }: ServerScene): string {
+  return role === 'Secondary' ? 'follower' : role.replace(/^[A-Z](?=[a-z]+\b)/, (letter) => letter.toLowerCase());
+}
+
 /** A leader is old if another server leads a later term, or if most servers are in one. */
-export function columnOf(server: ServerScene, servers: readonly ServerScene[]): Column {
+export function columnOf(server: ServerScene, servers: readonly ServerScene[], role: string = roleInProse(server)): Column {
   const { name, term = Number.POSITIVE_INFINITY, source } = server;
-  const role = server.role === 'Secondary' ? 'follower' : server.role.replace(/^[A-Z](?=[a-z]+\b)/, (letter) => letter.toLowerCase());
   const ahead = servers.filter((other) => (other.term ?? 0) > term);
   const isOld = isLeader(server) && (ahead.some(isLeader) || 2 * ahead.length > servers.length);
   return { name, role: isOld ? `old ${role}` : role, leads: isLeader(server) && !isOld, source };
@@ -92,7 +95,10 @@ export function boardOf(scene: Scene, failure: Failure | undefined, positions: n
     return failure.servers.includes(name) ? 'involved' : undefined;
   };
   return {
-    columns: servers.map((server) => ({ ...columnOf(server, scene.servers), mark: markOf(server) })),
+    columns: servers.map((server) => ({
+      ...columnOf(server, scene.servers, scene.isGeneric ? server.role : undefined),
+      mark: markOf(server),
+    })),
     rows: [
       ...(servers.some(({ term }) => term !== undefined) ? [termRow(scene.era, servers)] : []),
       ...labels.map((label): Row => ({ label, kind: 'text', cells: facts.map((own) => ({ text: own.get(label) ?? '' })) })),

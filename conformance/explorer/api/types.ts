@@ -229,6 +229,8 @@ export interface Scene {
   readonly era: 'term' | 'ballot';
   readonly servers: readonly ServerScene[];
   readonly messages: readonly MessageScene[];
+  /** Set if the scene was guessed from a specification's variables. Its roles are then shown as they are spelled. */
+  readonly isGeneric?: true;
   /** Set if servers have sync sources, so that the picture leaves room for their arrows. */
   readonly pulls?: true;
   /** The name of a position in a log, and the number of the first one. Default: `index`, from 1. */

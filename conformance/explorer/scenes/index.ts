@@ -302,6 +302,7 @@ export function genericScene(variables: Variables): Scene | undefined {
   const parts = logVariablesIn(fields, names);
   const history = variables.find(({ name, value }) => name === 'committed' && isNumber(at(at(itemsOf(value)[0], 'entry'), 'term')));
   return {
+    isGeneric: true,
     ...(history && committedLog(history.value)),
     ...(parts.source && { pulls: true }),
     era: /bal/i.test(parts.term?.name ?? '') ? 'ballot' : 'term',
