@@ -3,6 +3,7 @@ import { checkModel } from '../../../../conformance/checker/index.ts';
 import { parseSchedule, scheduleText } from '../../../../conformance/clusters/raft-kit/schedule.ts';
 import { subjectOf } from '../../../../conformance/explorer/index.ts';
 import { modelOf, specTexts } from '../../../../conformance/explorer/session/spec.ts';
+import { finished } from '../../../../conformance/runner/index.ts';
 import { findSpec } from '../../../../conformance/runner/index-node.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { bindingOf, type Edits, type Options, reportOf, stateOf } from './planted.ts';
@@ -53,6 +54,19 @@ it('a Raft that needs all three nodes makes no progress with one node down', asy
 it('a broken rule for steps does not hide the later violation of safety', async () => {
   const { rules } = await reportOf(bindingOf(FORGETS_LOG, { level: 'steps', nodes: [3], runs: 15 }));
   expect(rules).toEqual(expect.arrayContaining(['RestartKeepsLog', 'LeaderCompleteness']));
+});
+
+it('nodes tell whether a timer is due, and why they last refused a command', async ({ onTestFinished }) => {
+  const submit = () => {
+    setTimeout(() => {}, 1);
+    throw new Error('busy');
+  };
+  const nodes = bindingOf({}, { submit }).kit.start('.');
+  onTestFinished(() => finished(nodes.close()));
+  await finished(nodes.create('n1', ['n1', 'n2']));
+  expect([nodes.isDue('n1'), nodes.refusal]).toEqual([false, undefined]);
+  await finished(nodes.step('n1', { type: 'Submit', command: 'c1' }));
+  expect([nodes.isDue('n1'), nodes.refusal]).toEqual([true, 'busy']);
 });
 
 it('every node is torn down once', async () => {
