@@ -155,9 +155,9 @@ export class Expander implements Sink {
   /** Expansion of the current state stops at this number of distinct states. */
   private most = Infinity;
   /** The number of the state being checked, if it is new. */
-  private n = -1;
-  private a = 0;
-  private b = 0;
+  private newState = -1;
+  private fingerprintA = 0;
+  private fingerprintB = 0;
 
   constructor(program: Program, options: ExpandOptions, known: Known, waiting: Waiting) {
     this.program = program;
@@ -186,22 +186,22 @@ export class Expander implements Sink {
 
   offer(fpA: number, fpB: number): boolean {
     this.generated += 1;
-    this.a = fpA;
-    this.b = fpB;
+    this.fingerprintA = fpA;
+    this.fingerprintB = fpB;
     if (this.action >= 0) {
       this.successors += 1;
       this.audit?.sample.step(this.action);
       this.taken[this.action] = (this.taken[this.action] as number) + 1;
     } else this.initial += 1;
-    this.n = -1;
+    this.newState = -1;
     if (this.whole) return this.recent === undefined || !this.recent.has(fpA, fpB);
     // A state that was recorded satisfies the constraints.
     if (this.eager) {
       const known = this.known.find(fpA, fpB);
       return known < 0 || (this.action >= 0 && this.options.graph?.stepToKnown(known, this.action) === false);
     }
-    this.n = this.record();
-    return this.n >= 0;
+    this.newState = this.record();
+    return this.newState >= 0;
   }
 
   passed(states: number): void {
@@ -209,20 +209,20 @@ export class Expander implements Sink {
   }
 
   take(fresh: boolean): void {
-    if (!fresh || !this.eager) return this.accept(this.n);
+    if (!fresh || !this.eager) return this.accept(this.newState);
     const { program, canonical } = this;
     const inModel = all(program.constraints) && (this.action < 0 || all(program.actionConstraints));
     let n = -2;
-    this.n = -1;
+    this.newState = -1;
     if (inModel) {
       if (canonical !== undefined) {
         canonical.compute();
-        this.recent?.add(this.a, this.b);
-        this.a = canonical.a;
-        this.b = canonical.b;
+        this.recent?.add(this.fingerprintA, this.fingerprintB);
+        this.fingerprintA = canonical.a;
+        this.fingerprintB = canonical.b;
       }
       n = this.record();
-      this.n = n;
+      this.newState = n;
     }
     // Measuring a state puts its messages in order, which fails if a new one cannot be compared with the others.
     if (!inModel) program.rowLength();
@@ -233,13 +233,13 @@ export class Expander implements Sink {
     if (n >= 0) this.enqueue(n);
     const { graph } = this.options;
     if (graph === undefined || this.action < 0) return;
-    if (inModel) graph.step(n >= 0 ? n : this.known.find(this.a, this.b), this.action);
+    if (inModel) graph.step(n >= 0 ? n : this.known.find(this.fingerprintA, this.fingerprintB), this.action);
     else graph.cutOff(this.action);
   }
 
   private witnessed(n: number): void {
     const { witness } = this.options;
-    const to = n >= 0 ? n : this.known.find(this.a, this.b);
+    const to = n >= 0 ? n : this.known.find(this.fingerprintA, this.fingerprintB);
     witness?.step?.(this.program, { from: this.action < 0 ? -1 : this.expanding, to, action: this.action, isNew: n >= 0 });
   }
 
@@ -251,7 +251,7 @@ export class Expander implements Sink {
   }
 
   private record(): number {
-    const n = this.known.add(this.a, this.b, this.expanding);
+    const n = this.known.add(this.fingerprintA, this.fingerprintB, this.expanding);
     if (n >= 0) this.distinct += 1;
     if (this.distinct > this.enough) throw new Halt({ verdict: 'incomplete', at: -1 });
     return n;
@@ -260,8 +260,8 @@ export class Expander implements Sink {
   private enqueue(n: number): void {
     this.options.onState?.(this.program.readT());
     if (this.action >= 0) this.found[this.action] = (this.found[this.action] as number) + 1;
-    this.waiting.push(this.program, n, this.a, this.b);
-    this.n = -1;
+    this.waiting.push(this.program, n, this.fingerprintA, this.fingerprintB);
+    this.newState = -1;
     if (this.distinct > this.most) throw new Halt({ ...limitReached(this.maxStates, 'distinct states'), fresh: true });
   }
 
@@ -335,7 +335,7 @@ export class Expander implements Sink {
     const loc = this.program.position();
     if (loc !== undefined) error.loc ??= loc;
     const stop: Stop = { verdict: 'error', message: error.message, error, at: this.expanding };
-    return this.n < 0 ? stop : { ...stop, last: this.program.readT(), action: this.action, fresh: true };
+    return this.newState < 0 ? stop : { ...stop, last: this.program.readT(), action: this.action, fresh: true };
   }
 
   /** Continues from the counts of an earlier search. */

@@ -174,8 +174,8 @@ export class Walker implements Sink {
   /** The action that led to the candidate being checked. */
   private judged = -1;
   private successors = 0;
-  private a = 0;
-  private b = 0;
+  private fingerprintA = 0;
+  private fingerprintB = 0;
 
   constructor(program: Program, options: WalkOptions, known: Visited, transcript: Transcript) {
     this.program = program;
@@ -189,8 +189,8 @@ export class Walker implements Sink {
     this.passed(1);
     this.successors += 1;
     if (this.action >= 0) this.current.taken[this.action] = (this.current.taken[this.action] ?? 0) + 1;
-    this.a = fpA;
-    this.b = fpB;
+    this.fingerprintA = fpA;
+    this.fingerprintB = fpB;
     return true;
   }
 
@@ -215,7 +215,7 @@ export class Walker implements Sink {
     this.judged = -1;
     if (!inModel) return;
     if (this.action >= 0 && !all(program.actionConstraints)) return;
-    this.candidates.push({ offset: rows.top, instance: this.action, fpA: this.a, fpB: this.b });
+    this.candidates.push({ offset: rows.top, instance: this.action, fpA: this.fingerprintA, fpB: this.fingerprintB });
     rows.push(program);
   }
 
