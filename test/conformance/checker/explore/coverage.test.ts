@@ -18,7 +18,7 @@ import {
 const SPEC = join(dirname(fileURLToPath(import.meta.url)), '../../../../spec');
 
 /** Matches a counter in the generated code. */
-const COUNTER = /\bG\d+\[\d+\]\+\+;/;
+const COUNTER = /\bG_\d+\[\d+\]\+\+;/;
 
 function model(body: string, cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'): Model {
   const text = `---- MODULE M ----\nEXTENDS Integers\n${body}\n====\n`;
