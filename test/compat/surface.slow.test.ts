@@ -99,7 +99,7 @@ it.each(RELEASES)('the exported types are compatible with release %s', (release)
   const isEarly = earlier < 2;
   // The entry points have moved between folders since.
   const recordOf = (types: string): string => {
-    if (release === 'bb10dfab') return types.replace('./dist/', released);
+    if (earlier >= RELEASES.indexOf('bb10dfab')) return types.replace('./dist/', released);
     const path = types.replace(/\/(traces|runner|workflows)\//, '/').replace('/published.', '/index.');
     return (isEarly ? path.replace('/checker/', '/tla-to-ts/').replace('/vitest/index', '/cli/vitest') : path).replace('./dist/', released);
   };

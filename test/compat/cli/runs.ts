@@ -105,6 +105,7 @@ export const CASES: Readonly<Record<(typeof RELEASES)[number], readonly Case[]>>
   '13ecaca0': SECOND,
   '8a0980c2': SECOND,
   bb10dfab: SECOND,
+  d55e0be5: SECOND,
 };
 
 export interface Answer {
