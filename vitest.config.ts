@@ -66,7 +66,7 @@ export default defineConfig({
     globalSetup: 'test/build.mjs',
     unstubEnvs: true,
     unstubGlobals: true,
-    setupFiles: ['test/seed.ts', 'test/environment.ts'],
+    setupFiles: ['test/cost.ts', 'test/seed.ts', 'test/environment.ts'],
     projects: [...tier('fast', '.test.ts', ['**/*.slow.test.ts']), ...tier('slow', '.slow.test.ts', [])],
     coverage: { include: ['{src,conformance}/**/*.{ts,tsx}'], reportsDirectory: 'coverage' },
   },
