@@ -22,20 +22,28 @@ export interface Selected {
   readonly model: BoundModel;
 }
 
-/** Selects the models with a short or full name. Without a name, it selects each binding's default models, or its models for walks if `walking` is set. */
-export function selectModels(catalogue: Catalogue, name: string | undefined, walking: boolean): readonly Selected[] {
+/**
+ * Selects the models with a short or full name, or with one of several names that are separated by commas. Without a name, it selects each binding's
+ * default models, or its models for walks if `walking` is set.
+ */
+export function selectModels(catalogue: Catalogue, asked: string | undefined, walking: boolean): readonly Selected[] {
   const all = modelsOf(catalogue);
+  const hasName = (s: Selected, name: string): boolean => s.model.name === name || s.name === name;
+  const exists = (name: string): boolean => all.some((s) => hasName(s, name));
+  // A model's own name may contain a comma.
+  const names = asked === undefined ? [] : exists(asked) ? [asked] : asked.split(',').map((name) => name.trim());
+  const missing = names.find((name) => !exists(name));
   const selected = catalogue.bindings.flatMap((binding) => {
     const own = all.filter((s) => s.binding === binding);
-    if (name !== undefined) return own.filter((s) => s.model.name === name || s.name === name);
+    if (asked !== undefined) return own.filter((s) => names.some((name) => hasName(s, name)));
     const large = walking ? own.filter((s) => s.model.size === 'walks') : [];
     return large.length > 0 ? large : own.filter((s) => isDefault(s.model));
   });
-  if (selected.length > 0) return selected;
+  if (selected.length > 0 && missing === undefined) return selected;
   if (all.length === 0 && catalogue.bindings.some(isTraceBinding))
     throw usageError('A trace binding has no specification and no models. It can only replay ITF files: lockstep replay BINDING TRACES');
   const known = all.map((s) => s.name);
-  throw usageError(`There is no ${name === undefined ? 'default model' : `model ${name}`}; there are: ${known.join(', ')}`);
+  throw usageError(`There is no ${missing === undefined ? 'default model' : `model ${missing}`}; there are: ${known.join(', ')}`);
 }
 
 export function modelsOf(catalogue: Catalogue): readonly Selected[] {

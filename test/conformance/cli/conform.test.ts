@@ -310,11 +310,18 @@ describe('replay', () => {
   });
 });
 
+test.each(['1', '2'])('--model takes several short or full names, with --workers %s', async (workers) => {
+  const { code, document } = await json([write(), '--model', 'large, count/default', '--workers', workers]);
+  expect(code).toBe(0);
+  expect(document.models.map(({ states }) => states)).toEqual([5, 10]);
+});
+
 describe('wrong usage', () => {
   test.each<[readonly string[], RegExp]>([
     [['raft2'], /There is no protocol raft2; there are: paxos/],
     [['./none.mjs'], /The binding \.\/none\.mjs cannot be read/],
     [['BINDING', '--model', 'huge'], /There is no model huge; there are: count\/default, count\/large/],
+    [['BINDING', '--model', 'default,huge'], /There is no model huge; there are: /],
     [['BINDING', '--mode', 'replay'], /--mode replay needs --traces FILE/],
     [['BINDING', '--mode', 'replay', '--traces', 'none.itf.json'], /The trace none\.itf\.json cannot be read/],
     [['BINDING', '--mode', 'replay', '--traces', '.'], /There is no trace in the folder \./],
