@@ -40,6 +40,12 @@ const general = [
   forbid('not-resolvable', 'The import names no file.', {}, { couldNotResolve: true }),
   forbid('no-test-imports', 'Shipped code imports no tests or scripts.', { path: SHIPPED }, { path: '^(test|scripts)/' }),
   forbid(
+    'test-files-stand-alone',
+    'CI reuses the result of a test although other tests have changed.',
+    {},
+    { path: '^test/.*\\.test\\.ts$' },
+  ),
+  forbid(
     'no-dev-dependency',
     'Shipped code imports only installed or bundled packages, and the types of the optional TypeScript compiler.',
     { path: SHIPPED, pathNot: TEMPLATES },

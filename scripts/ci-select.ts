@@ -1,29 +1,53 @@
 /**
- * Decides which checks .ci/run reuses, and prints the decision. Besides plan.json, it writes these files for the shell: `selected` and `reused`, with one check
- * on each line, and `model-cache`, with the folder for `--cache`.
- * Usage: tsx scripts/ci-select.ts OUT_FOLDER [RECORD_FOLDER]
+ * Decides which checks .ci/run executes, and prints the decision. Besides plan.json, it writes these files for the shell, each with one entry on a line:
+ * `static`, `beside` and `after` name the steps, `commands/STEP` has a step's words, `slow-tests` has the test files, and `left-out` has the notes.
+ * Usage: tsx scripts/ci-select.ts gate|full [RECORD_FOLDER]
  */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readCheckout } from './ci/checkout.ts';
+import { type Checkout, readCheckout } from './ci/checkout.ts';
+import { readCosts } from './ci/costs.ts';
 import { digestsOf } from './ci/digests.ts';
-import type { Plan } from './ci/plan.ts';
+import { selectFull } from './ci/full.ts';
+import { selectGate } from './ci/gate.ts';
+import { OUT, type Plan } from './ci/plan.ts';
 import { PassRecord } from './ci/record.ts';
+import { readRepository } from './ci/repository.ts';
 import { describeTools } from './ci/tools.ts';
 
-const [out = '', folder = ''] = process.argv.slice(2);
-const record = folder === '' ? undefined : new PassRecord(folder);
-const checkout = readCheckout(process.cwd());
-const tools = describeTools(process.env);
-const digests = digestsOf(checkout, tools);
-const units = [...digests.units].map(([name, digest]) => ({ name, digest, reused: record?.find(digest) }));
-const selected = units.filter(({ reused }) => reused === undefined).map(({ name }) => name);
-const reused = units.map(({ name }) => name).filter((name) => !selected.includes(name));
+const root = process.cwd();
 
-const plan: Plan = { record: folder, tools, files: Object.fromEntries(checkout.files), units };
-const lines = (names: readonly string[]): string => names.map((name) => `${name}\n`).join('');
-writeFileSync(join(out, 'plan.json'), JSON.stringify(plan));
-writeFileSync(join(out, 'selected'), lines(selected));
-writeFileSync(join(out, 'reused'), lines(reused));
-writeFileSync(join(out, 'model-cache'), record?.modelCache(digests.common) ?? '');
-console.log(`Checks to run: ${selected.length}. Checks to reuse: ${reused.length}. Record: ${folder || 'none'}.`);
+function planGate({ files }: Checkout): Plan {
+  const costs = readCosts(root);
+  const { seconds, budget, ...selection } = selectGate(readRepository(root, [...files.keys()], costs.commit), costs);
+  console.log(`The gate's checks took ${Math.round(seconds)} processor seconds in the full run. The budget is ${Math.round(budget)}.`);
+  return { ...selection, record: '', tools: {}, files: {}, units: [] };
+}
+
+function planFull(checkout: Checkout, folder: string): Plan {
+  const record = folder === '' ? undefined : new PassRecord(folder);
+  const tools = describeTools(process.env);
+  const digests = digestsOf(checkout, tools);
+  const units = [...digests.units].map(([name, digest]) => ({ name, digest, reused: record?.find(digest) }));
+  const reused = new Set(units.filter((unit) => unit.reused !== undefined).map(({ name }) => name));
+  console.log(`Checks to run: ${units.length - reused.size}. Checks to reuse: ${reused.size}. Record: ${folder || 'none'}.`);
+  const selection = selectFull([...checkout.files.keys()], reused, record?.modelCache(digests.common));
+  return { ...selection, record: folder, tools, files: Object.fromEntries(checkout.files), units };
+}
+
+function writeLines(name: string, lines: readonly string[]): void {
+  writeFileSync(join(OUT, name), lines.map((line) => `${line}\n`).join(''));
+}
+
+const [kind, recordFolder = ''] = process.argv.slice(2);
+const plan = kind === 'full' ? planFull(readCheckout(root), recordFolder) : planGate(readCheckout(root));
+
+writeFileSync(join(OUT, 'plan.json'), JSON.stringify(plan));
+mkdirSync(join(OUT, 'commands'), { recursive: true });
+for (const { name, command } of plan.steps) writeLines(join('commands', name), command);
+for (const when of ['static', 'beside', 'after']) {
+  const names = plan.steps.filter((step) => step.when === when).map(({ name }) => name);
+  writeLines(when, names);
+}
+writeLines('slow-tests', plan.slowTests);
+writeLines('left-out', plan.leftOut);

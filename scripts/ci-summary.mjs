@@ -9,7 +9,12 @@ import { join, relative } from 'node:path';
 const [out = ''] = process.argv.slice(2);
 /** @param {string} name */
 const read = (name) => readFileSync(join(out, name), 'utf8');
-/** After `--fail-fast` or a signal has stopped the run, missing results are expected. */
+/** @param {string} name */
+const linesOf = (name) =>
+  read(name)
+    .split('\n')
+    .filter((line) => line !== '');
+/** After a static check, `--fail-fast` or a signal has stopped the run, missing results are expected. */
 const isStopped = existsSync(join(out, 'stopped'));
 
 /** @type {string[]} */
@@ -43,8 +48,7 @@ function countSkipped(why, name) {
 
 /** One line for each step: name, verdict, seconds and `USER + SYSTEM` processor seconds, separated by tabs. */
 function countSteps() {
-  const lines = read('steps').split('\n');
-  for (const [name = '', verdict = '', , used = ''] of lines.filter((line) => line !== '').map((line) => line.split('\t'))) {
+  for (const [name = '', verdict = '', , used = ''] of linesOf('steps').map((line) => line.split('\t'))) {
     ran.set(name, verdict);
     for (const part of used.split(' + ')) add(seconds, name, Number(part) || 0);
     if (verdict !== 'stopped') count(verdict === 'passed', `step ${name} (${verdict})`);
@@ -92,26 +96,30 @@ function countCases(step) {
   if (checked === 0) count(false, `${step} checked nothing`);
 }
 
-/** @returns {import('./ci/plan.ts').Plan['units']} */
-const units = () => JSON.parse(read('plan.json')).units;
+/** @returns {import('./ci/plan.ts').Plan} */
+const plan = () => JSON.parse(read('plan.json'));
 /** @param {string} name */
 const isTestFile = (name) => name.startsWith('test/');
 
 function countReused() {
-  for (const { name, reused: result } of units()) {
+  for (const { name, reused: result } of plan().units) {
     if (result === undefined) continue;
     add(reused, isTestFile(name) ? 'slow-tests' : name, result.passed);
     for (const why of result.skipped) countSkipped(why, name);
   }
 }
 
-function countSlowTests() {
-  if (ran.has('slow-tests') || !reused.has('slow-tests')) countTests('slow.json', true);
+/** Counts the reports of the steps that the run was to execute. */
+function countReports() {
+  const expected = linesOf('expected');
+  if (expected.includes('tests')) attempt(() => countTests('fast.json', false), 'tests');
+  if (expected.includes('slow-tests')) attempt(() => countTests('slow.json', true), 'slow-tests');
+  for (const { name, hasReport } of plan().steps) if (hasReport && expected.includes(name)) attempt(() => countCases(name), name);
 }
 
 function countMissing() {
-  const selected = units().flatMap(({ name, reused: result }) => (result === undefined ? [name] : []));
-  for (const name of new Set([...selected, ...readdirSync(join(out, 'begun'))])) if (!ran.has(name)) count(false, `${name} has no result`);
+  for (const name of new Set([...linesOf('expected'), ...readdirSync(join(out, 'begun'))]))
+    if (!ran.has(name)) count(false, `${name} has no result`);
 }
 
 /** Runs a part of the count. @param {() => void} part @param {string} [step] the step whose report the part reads */
@@ -125,10 +133,10 @@ function attempt(part, step) {
 }
 
 attempt(countSteps);
-attempt(countReused, 'select');
-attempt(() => countTests('fast.json', false), 'tests');
-attempt(countSlowTests, 'slow-tests');
-for (const step of ['models', 'conform', 'mutate']) attempt(() => countCases(step), step);
+if (ran.get('select') === 'passed') {
+  attempt(countReused);
+  attempt(countReports);
+} else if (!isStopped) count(false, 'no checks were selected');
 if (!isStopped) attempt(countMissing);
 else if (failures.length === 0) count(false, 'the run was stopped');
 
@@ -146,5 +154,6 @@ for (const name of failures) console.log(`FAILED ${name.replaceAll('\n', ' ').sl
 if (isStopped) console.log('STOPPED before all checks had run');
 for (const [why, n] of skipped) console.log(`SKIPPED ${n} ${n === 1 ? 'test' : 'tests'}: ${why}; what they show was not shown here`);
 if (reused.size > 0) console.log(`REUSED ${total(reused)} results that passed before with the same inputs: ${largestFirst(reused)}`);
+if (!isStopped && existsSync(join(out, 'left-out'))) for (const line of linesOf('left-out')) console.log(line);
 console.log(`${passed} passed, ${failures.length} failed`);
 process.exitCode = failures.length > 0 ? 1 : 0;

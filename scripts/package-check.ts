@@ -149,6 +149,7 @@ function parseCode({ folder, run }: User): void {
  * Packs a fresh clone, so that only committed files count, and checks the tarball with publint and attw. Then installs it into an empty project, and tries
  * the documented features there. `--all-sources` also installs from the clone's folder and from its git URL. The installations share an npm cache that starts
  * empty. The commands are not repeated if git and the tarball give the same files. `--built` packs this checkout's build instead of building again.
+ * `--quick` only installs the tarball, and runs `init` and `conform` with it.
  */
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -220,6 +221,18 @@ function checkManual({ folder }: User): void {
     throw new Error(['The package lacks these targets (see "Writing the manual" in docs/development.md):', ...dead].join('\n'));
 }
 
+function quickCheck(place: string, isBuilt: boolean): void {
+  const clone = join(place, 'clone');
+  here('git', 'clone', '--quiet', root, clone);
+  const user = newUser(root, join(place, 'tarball'), join(place, 'cache'));
+  user.run('npm', 'install', pack(clone, place, isBuilt));
+  checkManual(user);
+  user.run('npx', 'lockstep', 'init', 'plain');
+  user.run('npx', 'lockstep', 'conform', 'plain/binding.ts');
+  user.run('npx', 'lockstep', 'conform', 'paxos', '--model', 'small');
+  console.log('The tarball installs, and init and conform work in it.');
+}
+
 async function main(place: string, allSources: boolean, isBuilt: boolean): Promise<void> {
   const began = Date.now();
   const say = (text: string): void => console.log(`${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s  ${text}`);
@@ -261,12 +274,17 @@ async function main(place: string, allSources: boolean, isBuilt: boolean): Promi
 }
 
 const { values } = parseArgs({
-  options: { 'all-sources': { type: 'boolean', default: false }, built: { type: 'boolean', default: false } },
+  options: {
+    'all-sources': { type: 'boolean', default: false },
+    built: { type: 'boolean', default: false },
+    quick: { type: 'boolean', default: false },
+  },
 });
 // The real path, because the loader resolves links and a linked temporary directory must not lead back here.
 const place = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-package-')));
 try {
-  await main(place, values['all-sources'], values.built);
+  if (values.quick) quickCheck(place, values.built);
+  else await main(place, values['all-sources'], values.built);
 } finally {
   rmSync(place, { recursive: true, force: true });
 }

@@ -16,6 +16,7 @@ const NOT_READ: readonly string[] = [
   'coverage',
   'states',
   '.ci/out',
+  'lockstep-shards',
   'test/fixtures',
   'LICENSE',
 ];

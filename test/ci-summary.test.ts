@@ -14,11 +14,14 @@ const test = (status: string): object => ({ fullName: 'a test', status });
 const lacking = { ...test('skipped'), meta: { skipped: 'no Apalache' } };
 const file = (status: string, ...tests: readonly object[]): object => ({ name: 'a.test.ts', status, message: '', assertionResults: tests });
 
+const REPORTING = ['models', 'conform', 'mutate'];
+
 let dir = '';
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'lockstep-ci-'));
   mkdirSync(join(dir, 'begun'));
   writePlan();
+  expected = ['tests', 'slow-tests', ...REPORTING];
   for (const step of ['conform', 'mutate']) writeFileSync(join(dir, `${step}.xml`), CACHED);
   writeModels({ ...model, verdict: 'passed' }, { ...model, verdict: 'undecided', message: 'left out' });
 });
@@ -29,8 +32,12 @@ const model = { suite: 'spec/raft', name: 'A.cfg', seconds: 0 };
 const CACHED = '<testcase name="a" classname="b" time="0"><properties><property name="cached" value="true"/></properties></testcase>';
 
 function writePlan(...units: readonly object[]): void {
-  writeFileSync(join(dir, 'plan.json'), JSON.stringify({ units }));
+  const steps = REPORTING.map((name) => ({ name, hasReport: true }));
+  writeFileSync(join(dir, 'plan.json'), JSON.stringify({ steps, units }));
 }
+
+/** The steps and test files that the run was to execute. */
+let expected: readonly string[] = [];
 
 function writeModels(...findings: readonly Finding[]): void {
   writeFileSync(join(dir, 'models.xml'), junit({ findings, claim: '', command: '', title: '', version: '', exitCode: 0 }));
@@ -40,8 +47,13 @@ type Files = readonly object[] | string | undefined;
 
 const passing = [file('passed', test('passed'))];
 
+/** Runs the summary. Six steps that every run has are added as passed, unless `steps` has a line for them. */
 function ran(steps: string, slow: Files, fast: Files = passing): { readonly stdout: string; readonly status: number | null } {
-  writeFileSync(join(dir, 'steps'), steps);
+  const others = ['select', 'tests', 'slow-tests', ...REPORTING].filter(
+    (name) => !steps.split('\n').some((line) => line.startsWith(`${name}\t`)),
+  );
+  writeFileSync(join(dir, 'steps'), steps + others.map((name) => `${name}\tpassed\t0\t0 + 0\n`).join(''));
+  writeFileSync(join(dir, 'expected'), expected.join('\n'));
   for (const [name, files] of Object.entries({ fast, slow }))
     if (files !== undefined)
       writeFileSync(join(dir, `${name}.json`), typeof files === 'string' ? files : JSON.stringify({ testResults: files }));
@@ -59,26 +71,25 @@ function summary(steps: string, slow: Files, fast?: Files): readonly [last: stri
 
 describe('the summary of a run', () => {
   const cases: readonly (readonly [string, string, Files, string, number])[] = [
-    ['all passed', twoSteps, [file('passed', test('passed'), test('passed'))], '6 passed, 0 failed', 0],
-    ['a failed step', 'lint\tfailed\t1\n', [file('passed', test('passed'))], '3 passed, 1 failed', 1],
-    ['a failed test', twoSteps, [file('failed', test('passed'), test('failed'))], '5 passed, 1 failed', 1],
-    ['a skipped test', twoSteps, [file('passed', test('passed'), test('pending'))], '5 passed, 1 failed', 1],
-    ['a test that was skipped without a reason', twoSteps, [file('passed', test('passed'), test('skipped'))], '5 passed, 1 failed', 1],
-    ['a test that was skipped for want of a program', twoSteps, [file('passed', test('passed'), lacking)], '5 passed, 0 failed', 0],
+    ['all passed', twoSteps, [file('passed', test('passed'), test('passed'))], '12 passed, 0 failed', 0],
+    ['a failed step', 'lint\tfailed\t1\n', [file('passed', test('passed'))], '9 passed, 1 failed', 1],
+    ['a failed test', twoSteps, [file('failed', test('passed'), test('failed'))], '11 passed, 1 failed', 1],
+    ['a skipped test', twoSteps, [file('passed', test('passed'), test('pending'))], '11 passed, 1 failed', 1],
+    ['a test that was skipped without a reason', twoSteps, [file('passed', test('passed'), test('skipped'))], '11 passed, 1 failed', 1],
+    ['a test that was skipped for want of a program', twoSteps, [file('passed', test('passed'), lacking)], '11 passed, 0 failed', 0],
     [
       'a test that lacks TLC',
       twoSteps,
       [file('passed', test('passed'), { ...lacking, meta: { skipped: 'no TLC' } })],
-      '5 passed, 1 failed',
+      '11 passed, 1 failed',
       1,
     ],
-    ['nothing but skipped tests', twoSteps, [file('passed', lacking)], '4 passed, 1 failed', 1],
-    ['a file that did not load', twoSteps, [file('failed'), file('passed', test('passed'))], '5 passed, 1 failed', 1],
-    ['no test at all', twoSteps, [], '4 passed, 1 failed', 1],
-    ['an error outside of the tests', `${twoSteps}slow-tests\tfailed\t1\n`, [file('passed', test('passed'))], '5 passed, 1 failed', 1],
-    ['no report', twoSteps, undefined, '4 passed, 1 failed', 1],
-    ['a truncated report', twoSteps, '{"testRes', '4 passed, 1 failed', 1],
-    ['no steps', '', [file('passed', test('passed'))], '3 passed, 1 failed', 1],
+    ['nothing but skipped tests', twoSteps, [file('passed', lacking)], '10 passed, 1 failed', 1],
+    ['a file that did not load', twoSteps, [file('failed'), file('passed', test('passed'))], '11 passed, 1 failed', 1],
+    ['no test at all', twoSteps, [], '10 passed, 1 failed', 1],
+    ['an error outside of the tests', `${twoSteps}slow-tests\tfailed\t1\n`, [file('passed', test('passed'))], '10 passed, 1 failed', 1],
+    ['no report', twoSteps, undefined, '10 passed, 1 failed', 1],
+    ['a truncated report', twoSteps, '{"testRes', '10 passed, 1 failed', 1],
   ];
 
   it.each(cases)(
@@ -91,16 +102,16 @@ describe('the summary of a run', () => {
   it.each([lacking, test('failed')])(
     'the CI summary counts a skipped or failed test of `npm test` as a failure (status: $status)',
     (one) => {
-      expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual(['5 passed, 1 failed', 1]);
+      expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual(['11 passed, 1 failed', 1]);
     },
   );
 
   it('the CI summary counts each failed TLA+ model check as one failure', () => {
     const problem = { rule: 'unexpected', message: 'a > b' } as const;
     writeModels(...(['failed', 'error', 'noted'] as const).map((verdict) => problemFinding(model, verdict, problem)));
-    expect(output(twoSteps, passing)).toMatch(/^FAILED models: spec\/raft\/A.cfg\nREUSED .*\n4 passed, 2 failed$/m);
+    expect(output(twoSteps, passing)).toMatch(/^FAILED models: spec\/raft\/A.cfg\nREUSED .*\n10 passed, 2 failed$/m);
     writeModels();
-    expect(summary(twoSteps, passing)).toEqual(['4 passed, 1 failed', 1]);
+    expect(summary(twoSteps, passing)).toEqual(['10 passed, 1 failed', 1]);
   });
 
   it('the CI summary counts reused results apart, and needs no report if all slow tests are reused', () => {
@@ -108,13 +119,14 @@ describe('the summary of a run', () => {
       { name: 'test/a.slow.test.ts', reused: { passed: 7, skipped: ['no Apalache'] } },
       { name: 'package', reused: { passed: 1, skipped: [] } },
     );
+    expected = ['tests', ...REPORTING];
     expect(output(twoSteps, undefined)).toMatch(
-      /^SKIPPED 1 test: no Apalache;.*\nREUSED 10 results .*: slow-tests 7, package 1, .*\n4 passed, 0 failed\n$/m,
+      /^SKIPPED 1 test: no Apalache;.*\nREUSED 10 results .*: slow-tests 7, package 1, .*\n10 passed, 0 failed\n$/m,
     );
   });
 
   it('the CI summary fails if a selected check, or a step that was started, has no result', () => {
-    writePlan({ name: 'test/a.slow.test.ts', reused: { passed: 7, skipped: [] } }, { name: 'test/b.slow.test.ts' }, { name: 'package' });
+    expected = ['tests', 'test/b.slow.test.ts', 'package'];
     mkdirSync(join(dir, 'begun/layers'));
     expect(output(twoSteps, undefined).match(/^FAILED .*/gm)).toEqual(
       ['test/b.slow.test.ts', 'package', 'layers'].map((name) => `FAILED ${name} has no result`),
@@ -123,11 +135,23 @@ describe('the summary of a run', () => {
 
   it('the CI summary fails for a run that was stopped, even if nothing had failed', () => {
     writeFileSync(join(dir, 'stopped'), '');
-    expect(summary(`${twoSteps}tests\tstopped\t1\n`, undefined)).toEqual(['2 passed, 1 failed', 1]);
+    expected = ['tests'];
+    expect(summary(`${twoSteps}tests\tstopped\t1\n`, undefined)).toEqual(['7 passed, 1 failed', 1]);
+  });
+
+  it('the CI summary fails if no step ran', () => {
+    writeFileSync(join(dir, 'steps'), '');
+    const { stdout, status } = spawnSync(process.execPath, [script, '.'], { cwd: dir, encoding: 'utf8' });
+    expect([stdout, status]).toEqual([expect.stringMatching(/^FAILED no step ran\n(.*\n)*0 passed, /m), 1]);
+  });
+
+  it('the CI summary says above its last line what the run left out', () => {
+    writeFileSync(join(dir, 'left-out'), 'NOT RUN 3 slow test files\n');
+    expect(output(twoSteps, passing)).toMatch(/^NOT RUN 3 slow test files\n\d+ passed, 0 failed\n$/m);
   });
 
   it('the CI summary prints the processor time of the run and of each step', () => {
-    expect(output(twoSteps, passing)).toMatch(/^PROCESSOR 9 s: types 5, lint 4$/m);
+    expect(output(twoSteps, passing)).toMatch(/^PROCESSOR 9 s: types 5, lint 4, /m);
   });
 
   it('the CI summary marks a step that timed out as FAILED', () => {

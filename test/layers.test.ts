@@ -27,6 +27,7 @@ const planted: readonly Planted[] = [
   ),
   ['no-circular', 'src/core/round.ts', './trip.ts'],
   ['fast-tests-need-only-node', 'test/a.test.ts', './conformance/engines/real.ts'],
+  ['test-files-stand-alone', 'test/b.test.ts', './c.test.ts'],
   ['not-resolvable', 'conformance/runner/lost.ts', 'nowhere'],
   ['src-knows-no-checker', 'src/node/a.ts', '../../conformance/traces/index.ts'],
   ['protocol-imports-core-only', 'src/core/a.ts', '../paxos/index.ts'],

@@ -25,6 +25,8 @@ interface Step {
 
 interface Job {
   readonly 'runs-on': string;
+  readonly needs?: string | readonly string[];
+  readonly if?: string;
   readonly 'timeout-minutes'?: number;
   readonly permissions?: Readonly<Record<string, string>>;
   readonly env?: Readonly<Record<string, string>>;
@@ -124,7 +126,7 @@ describe('the commands in workflows', () => {
     const called = lines.flatMap((line) => [...line.matchAll(/npm run (?:-s )?([\w:-]+)/g)].map(([, name]) => name ?? ''));
     expect(called.length).toBeGreaterThan(0);
     expect(called.filter((name) => scripts[name] === undefined)).toEqual([]);
-    for (const file of lines.flatMap((line) => /^(?:sudo )?(\.ci\/.*)/.exec(line)?.[1] ?? [])) expect(read(file)).toMatch(/^#!/);
+    for (const file of lines.flatMap((line) => /^(?:sudo )?(\.ci\/\S*)/.exec(line)?.[1] ?? [])) expect(read(file)).toMatch(/^#!/);
   });
 
   const calls = [...new Set(lines.flatMap((line) => /(?:npm run -s lockstep --|npx lockstep) (.*)$/.exec(line)?.[1] ?? []))];
@@ -183,8 +185,8 @@ describe('the nightly workflow', () => {
     expect(Object.keys(nightly?.on ?? {}).sort()).toEqual(['schedule', 'workflow_dispatch']);
   });
 
-  it('the nightly workflow runs .ci/run without a record', () => {
-    expect(nightly?.jobs.ci?.steps.at(-1)?.run).toBe('.ci/run');
+  it('the nightly workflow makes the full run without a record', () => {
+    expect(nightly?.jobs.ci?.steps.at(-1)?.run).toBe('.ci/run --full');
     expect(nightly?.jobs.ci?.env).toEqual({ CI_RECORD: 'off' });
   });
 
@@ -227,6 +229,19 @@ describe('the nightly workflow', () => {
 
 describe('a release', () => {
   const release = workflows.find(([name]) => name === 'release.yml')?.[1];
+
+  it('no release job with extra permissions starts unless the full run has passed without a record', () => {
+    const { full, ...others } = release?.jobs ?? {};
+    expect(full?.steps.at(-1)).toEqual({ run: '.ci/run --full' });
+    expect(full?.env).toEqual({ CI_RECORD: 'off' });
+    const publishing = Object.values(others).filter(({ permissions }) => permissions !== undefined);
+    expect(publishing).toHaveLength(2);
+    for (const job of publishing) {
+      expect(job.needs).toContain('full');
+      // A status function in the condition would start the job after a failure too.
+      expect(job.if ?? '').not.toMatch(/\b(always|failure|cancelled)\(/);
+    }
+  });
 
   it('each release job with extra permissions downloads the built package and runs only one shell step', () => {
     for (const [id, job] of Object.entries(release?.jobs ?? {}).filter(([, { permissions }]) => permissions !== undefined)) {

@@ -1,4 +1,4 @@
-# On every push: all checks on one version of Node, and the fast tier on the other supported versions.
+# On every push: the gate on one version of Node, and the fast tier on the other supported versions.
 name: ci
 
 on:
@@ -25,6 +25,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The gate compares the files with the commit of the last full run.
+          fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
           node-version: "22"
@@ -43,20 +45,7 @@ jobs:
       # The runner's image includes Rust.
       - run: pip install pytest
       - run: sudo .ci/redis
-      # A cache cannot be overwritten, so each run saves its own, and starts from the latest one.
-      - uses: actions/cache/restore@v5
-        id: record
-        with:
-          path: ~/.cache/lockstep-ci
-          key: record-${{ runner.os }}-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: record-${{ runner.os }}-
       - run: .ci/run
-      # A failed run also records the checks that passed.
-      - uses: actions/cache/save@v5
-        if: ${{ !cancelled() }}
-        with:
-          path: ~/.cache/lockstep-ci
-          key: ${{ steps.record.outputs.cache-primary-key }}
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}
         with:

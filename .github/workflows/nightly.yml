@@ -14,10 +14,10 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
-  # The checks of a push, without reusing any result. A push runs them only on Node 22.
+  # The full run, without reusing any result. A push runs only the gate, and only on Node 22.
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 200
     strategy:
       fail-fast: false
       matrix:
@@ -46,7 +46,7 @@ jobs:
       # The runner's image includes Rust.
       - run: pip install pytest
       - run: sudo .ci/redis
-      - run: .ci/run
+      - run: .ci/run --full
 
   # Only this job runs Apalache on the models that were not written for it.
   engines:

@@ -14,6 +14,36 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
+  # A push runs only the gate, so nothing is released until the full run has passed on the tagged commit.
+  full:
+    runs-on: ubuntu-latest
+    timeout-minutes: 200
+    env:
+      CI_RECORD: "off"
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "24"
+          cache: npm
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache-dependency-path: "**/go.mod"
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+      # The runner's image includes Rust.
+      - run: pip install pytest
+      - run: sudo .ci/redis
+      - run: .ci/run --full
+
   pack:
     runs-on: ubuntu-latest
     timeout-minutes: 40
@@ -37,7 +67,7 @@ jobs:
           if-no-files-found: error
 
   release:
-    needs: pack
+    needs: [full, pack]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
@@ -52,7 +82,7 @@ jobs:
 
   publish:
     if: ${{ vars.NPM_PUBLISH == 'true' }}
-    needs: pack
+    needs: [full, pack]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:

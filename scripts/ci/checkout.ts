@@ -1,26 +1,25 @@
-/** Reads the files of a checkout, as git sees them. */
-import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+/** Reads the files and the history of a checkout, as git sees them. */
+import { execFileSync, spawnSync } from 'node:child_process';
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { sha256 } from '../../conformance/support/inputs.ts';
 
 export interface Checkout {
   /** The mode and digest of each file that is tracked, or untracked and not ignored. The paths are sorted. */
   readonly files: ReadonlyMap<string, string>;
   /** The same for the last commit. */
   readonly committed: ReadonlyMap<string, string>;
-  readonly read: (path: string) => string;
 }
 
-export function sha256(content: string | Uint8Array): string {
-  return createHash('sha256').update(content).digest('hex');
+/** Runs git with `-z`, and returns the entries of its output. */
+function gitEntries(root: string, args: readonly string[]): readonly string[] {
+  return execFileSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 })
+    .split('\0')
+    .filter((entry) => entry !== '');
 }
 
 export function readCheckout(root: string): Checkout {
-  const git = (...args: readonly string[]): readonly string[] =>
-    execFileSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 })
-      .split('\0')
-      .filter((line) => line !== '');
+  const git = (...args: readonly string[]): readonly string[] => gitEntries(root, args);
   const files = new Map<string, string>();
   for (const path of git('ls-files', '-z', '--cached', '--others', '--exclude-standard').toSorted()) {
     const file = join(root, path);
@@ -36,5 +35,24 @@ export function readCheckout(root: string): Checkout {
     const tab = line.indexOf('\t');
     return [line.slice(tab + 1), line.slice(0, tab)];
   });
-  return { files, committed: new Map(committed), read: (path) => readFileSync(join(root, path), 'utf8') };
+  return { files, committed: new Map(committed) };
+}
+
+export function headOf(root: string): string {
+  return execFileSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim();
+}
+
+export interface Changes {
+  /** The files of the working tree that were added, edited or deleted. A moved file has both its paths. */
+  readonly paths: readonly string[];
+  readonly commits: number;
+}
+
+/** Returns `undefined` if the clone lacks the commit, for example because it is shallow. */
+export function changesSince(root: string, commit: string): Changes | undefined {
+  if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status !== 0) return undefined;
+  const edited = gitEntries(root, ['diff', '-z', '--name-only', '--no-renames', commit, '--']);
+  const untracked = gitEntries(root, ['ls-files', '-z', '--others', '--exclude-standard']);
+  const commits = Number(execFileSync('git', ['rev-list', '--count', `${commit}..HEAD`], { cwd: root, encoding: 'utf8' }));
+  return { paths: [...edited, ...untracked], commits };
 }

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sha256 } from './checkout.ts';
+import { sha256 } from '../../conformance/support/inputs.ts';
 
 export interface Result {
   /** The number of tests that passed, or 1 for a step. */
@@ -11,7 +11,7 @@ export interface Result {
   readonly skipped: readonly string[];
 }
 
-/** The number of entries that each folder keeps. A run adds up to 160 results and one cache of models, and uses four tools. */
+/** The number of entries that each folder keeps. A run adds about 200 results and one cache of models, and uses four tools. */
 const LIMITS: Readonly<Record<string, number>> = { results: 5000, models: 8, tools: 12 };
 
 function markUsed(path: string): void {

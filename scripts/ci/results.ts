@@ -1,6 +1,7 @@
 /** Reads from the reports of a run which reusable checks passed completely. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { sumOf } from '../../conformance/support/index.ts';
 import type { Result } from './record.ts';
 
 interface TestFile {
@@ -12,11 +13,25 @@ interface TestFile {
 /** No result counts unless these steps passed, because the checks would have run without their programs. */
 const SET_UP: readonly string[] = ['install', 'select', 'build', 'page'];
 
+/** The text of a report, or '' if the run did not write it. */
+export function reportIn(out: string, name: string): string {
+  return existsSync(join(out, name)) ? readFileSync(join(out, name), 'utf8') : '';
+}
+
+/** The steps that passed, with their processor seconds. */
+export function passedSteps(out: string): ReadonlyMap<string, number> {
+  const passed = new Map<string, number>();
+  for (const line of reportIn(out, 'steps').split('\n')) {
+    const [name = '', verdict, , used = ''] = line.split('\t');
+    if (verdict === 'passed') passed.set(name, sumOf(used.split(' + '), Number));
+  }
+  return passed;
+}
+
 /** @param out the folder of the reports */
 export function passedUnits(root: string, out: string): ReadonlyMap<string, Result> {
-  const read = (name: string): string => (existsSync(join(out, name)) ? readFileSync(join(out, name), 'utf8') : '');
-  const lines = read('steps').split('\n');
-  const steps = lines.map((line) => line.split('\t')).flatMap(([name = '', verdict]) => (verdict === 'passed' ? [name] : []));
+  const read = (name: string): string => reportIn(out, name);
+  const steps = [...passedSteps(out).keys()];
   if (!SET_UP.every((name) => steps.includes(name))) return new Map();
   // An unhandled error may belong to any file, and so may a failure of vitest that the report does not explain.
   const files: readonly TestFile[] = read('slow.errors') === '0' ? JSON.parse(read('slow.json') || '{"testResults":[]}').testResults : [];

@@ -1,0 +1,113 @@
+/** Which checks the gate selects, with the recorded costs and this repository's files. */
+import { fileURLToPath } from 'node:url';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { readCheckout } from '../../../scripts/ci/checkout.ts';
+import { COSTS_FILE, readCosts, total } from '../../../scripts/ci/costs.ts';
+import { selectFull } from '../../../scripts/ci/full.ts';
+import { ALWAYS, type Gate, selectGate } from '../../../scripts/ci/gate.ts';
+import { isSlowTest } from '../../../scripts/ci/paths.ts';
+import { readRepository } from '../../../scripts/ci/repository.ts';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+const costs = readCosts(root);
+const files = [...readCheckout(root).files.keys()];
+const repository = readRepository(root, files, 'HEAD');
+
+const after = (...paths: readonly string[]): Gate => selectGate({ ...repository, changes: { paths, commits: 2 } }, costs);
+const commandOf = (gate: Gate, step: string) => gate.steps.find(({ name }) => name === step)?.command ?? [];
+const optionOf = (gate: Gate, step: string, option: string) => commandOf(gate, step)[commandOf(gate, step).indexOf(option) + 1] ?? '';
+const modelsOf = (gate: Gate) => optionOf(gate, 'conform', '--model').split(',');
+const unchanged = after();
+const addedTests = (gate: Gate) => gate.slowTests.filter((path) => !ALWAYS.includes(path));
+
+it('without a change, the gate runs its fixed tests and a model of every binding', () => {
+  expect(unchanged.slowTests.toSorted()).toEqual(ALWAYS.toSorted());
+  const bindings = (models: typeof repository.models) => new Set(models.map(({ binding }) => binding));
+  expect(bindings(repository.models.filter(({ name }) => modelsOf(unchanged).includes(name)))).toEqual(bindings(repository.models));
+  expect(after(COSTS_FILE)).toEqual(unchanged);
+});
+
+it('the fixed checks leave a tenth of the budget for the checks of a change', () => {
+  // If this fails after a full run, rename the costliest fast tests to *.slow.test.ts. .ci/out/test-costs lists them.
+  expect(unchanged.seconds).toBeLessThan(0.9 * unchanged.budget);
+});
+
+it('for any change, the recorded cost of the gate is below a quarter of the full run', () => {
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(...files), { maxLength: 5 }), (paths) => {
+      const gate = after(...paths);
+      expect(gate.seconds).toBeLessThan(total(costs.steps) / 4);
+      expect(gate.slowTests).toEqual(expect.arrayContaining([...ALWAYS]));
+      expect(modelsOf(gate)).toEqual(expect.arrayContaining(modelsOf(unchanged)));
+    }),
+    { numRuns: 30 },
+  );
+});
+
+it('a change selects the slow tests of its own folder first, and then those of the parent folder', () => {
+  const added = addedTests(after('conformance/runner/replay/guards.ts'));
+  const own = files.filter((path) => isSlowTest(path) && path.startsWith('test/conformance/runner/replay/'));
+  expect(added.slice(0, own.length).toSorted()).toEqual(own);
+  expect(added[own.length]).toMatch(/^test\/conformance\/runner\//);
+});
+
+it('a changed or new slow test runs before the others of its folder', () => {
+  const path = 'test/conformance/cli/new.slow.test.ts';
+  const gate = selectGate({ ...repository, files: [...files, path], changes: { paths: [path], commits: 1 } }, costs);
+  expect(addedTests(gate)[0]).toBe(path);
+});
+
+it("a change to a protocol selects its models, and a change to its specification also checks the specification's folder", () => {
+  const own = repository.models.filter(({ binding }) => binding === 'paxos').map(({ name }) => name);
+  for (const path of ['src/paxos/actions.ts', 'spec/paxos/Paxos.tla']) expect(modelsOf(after(path))).toEqual(expect.arrayContaining(own));
+  expect(commandOf(after('spec/paxos/Paxos.tla'), 'models-paxos')).toEqual(expect.arrayContaining(['check', 'spec/paxos']));
+});
+
+it("a change to a page selects the page's commands and the manual's tests, and nothing else", () => {
+  const gate = after('docs/getting-started.md');
+  expect(commandOf(gate, 'documents').slice(-2)).toEqual(['--', 'docs/getting-started.md']);
+  expect(new Set(addedTests(gate).map((path) => path.split('/')[1]))).toEqual(new Set(['docs']));
+  expect(modelsOf(gate)).toEqual(modelsOf(unchanged));
+});
+
+it.each(['a/b.go', 'a/go.mod', 'b.rs', 'c.py', '.ci/ruff.toml', '.ci/languages'])(
+  'a change to %s selects the linters of other languages',
+  (path) => {
+    expect([commandOf(unchanged, 'languages'), commandOf(after(path), 'languages')]).toEqual([[], ['.ci/languages']]);
+  },
+);
+
+it('if the clone lacks the commit of the last full run, every file counts as changed', () => {
+  const gate = selectGate(readRepository(root, files, '0'.repeat(40)), costs);
+  expect(commandOf(gate, 'languages')).not.toEqual([]);
+  expect(gate.seconds).toBeGreaterThan(0.98 * gate.budget);
+  expect(gate.leftOut.at(-1)).toContain('which this clone lacks');
+});
+
+it('the hashes of commits choose every shard', () => {
+  const heads = Array.from({ length: 12 }, (_, i) => i.toString(16).padStart(8, '0'));
+  const shards = heads.map((head) =>
+    optionOf(selectGate({ ...repository, head, changes: { paths: [], commits: 0 } }, costs), 'models', '--shard'),
+  );
+  expect(shards).toEqual(heads.map((_, i) => `${i + 1}/12`));
+});
+
+it('the gate counts what it leaves out, and says if that concerns a changed folder', () => {
+  const tests = files.filter(isSlowTest).length - unchanged.slowTests.length;
+  const models = repository.models.length - modelsOf(unchanged).length;
+  expect(unchanged.leftOut[0]).toContain(` ${tests} slow test files`);
+  expect(unchanged.leftOut[0]).toContain(` ${models} models`);
+  expect(unchanged.leftOut.at(-1)).toContain(`Last full run: ${costs.commit.slice(0, 8)}, 2 commits ago.`);
+  expect(unchanged.leftOut.join('\n')).not.toContain('own folders changed');
+  expect(after(...files).leftOut.join('\n')).toContain('own folders changed');
+});
+
+it('the full run has every slow test, and requires coverage, pairs and no vacuity', () => {
+  const { steps, slowTests } = selectFull(files, new Set(), undefined);
+  expect(slowTests).toEqual(files.filter((path) => path.startsWith('test/') && path.endsWith('.slow.test.ts')));
+  const commands = steps.map(({ command }) => command.join(' ')).join('\n');
+  for (const words of ['conform --require-coverage', 'check spec/ --fail-on-vacuity', '--require-coverage --require-pairs'])
+    expect(commands).toContain(words);
+  expect(commands).not.toMatch(/--(shard|model|quick)\b/);
+});
