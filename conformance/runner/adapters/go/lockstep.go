@@ -371,7 +371,7 @@ func (step recordedStep) check(expected, found map[string]any, sent []envelope) 
 				messages = append(messages, decode[any]("the message", e.Message))
 			}
 		}
-		if pattern := decode[any]("the messages", step.Sent); !matches(pattern, messages) {
+		if pattern := decode[any]("the messages", step.Sent); !matchesSent(pattern, messages) {
 			problem = fmt.Sprintf("sent messages: expected %s, found %s", encode(pattern), encode(messages))
 		}
 	}
@@ -415,7 +415,7 @@ func matches(pattern, value any) bool {
 			return slices.ContainsFunc(options, func(option any) bool { return matches(option, value) })
 		}
 		if members, ok := p["#set"].([]any); ok {
-			return len(members) == 0 && isEmpty(value) || len(members) > 0 && matchesSet(members, items)
+			return len(members) == 0 && isEmpty(value) || len(members) > 0 && len(members) == len(items) && sameElements(members, items)
 		}
 		fields, _ := value.(map[string]any)
 		return len(p) == 0 && isEmpty(value) || len(p) > 0 && maps.EqualFunc(p, fields, matches)
@@ -423,7 +423,17 @@ func matches(pattern, value any) bool {
 	return pattern == value
 }
 
-func matchesSet(members, items []any) bool {
+// matchesSent allows a message to be sent twice, because the specification only keeps the set of all messages.
+func matchesSent(pattern any, messages []any) bool {
+	fields, _ := pattern.(map[string]any)
+	if members, ok := fields["#set"].([]any); ok {
+		return sameElements(members, messages)
+	}
+	return matches(pattern, messages)
+}
+
+// sameElements ignores order and duplicates.
+func sameElements(members, items []any) bool {
 	for _, member := range members {
 		if !slices.ContainsFunc(items, func(item any) bool { return matches(member, item) }) {
 			return false

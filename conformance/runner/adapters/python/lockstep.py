@@ -262,7 +262,7 @@ def _is_path(path: dict[str, Any]) -> bool:
 def _check(step: dict[str, Any], expected: dict[str, Any], found: dict[str, Any], sent: list[dict[str, Any]]) -> str:
     problem = _difference(expected, found)
     messages = [envelope["message"] for envelope in sent if "message" in envelope]
-    if not problem and step.get("sent") is not None and not _matches(step["sent"], messages):
+    if not problem and step.get("sent") is not None and not _matches_sent(step["sent"], messages):
         problem = f"sent messages: expected {_encode(step['sent'])}, found {_encode(messages)}"
     if not step.get("wrong"):
         return problem
@@ -295,12 +295,21 @@ def _matches(pattern: Any, value: Any) -> bool:
     if "#oneOf" in pattern:
         return any(_matches(option, value) for option in pattern["#oneOf"])
     if "#set" in pattern:
-        return (
-            isinstance(value, list)
-            and all(any(_matches(member, item) for item in value) for member in pattern["#set"])
-            and all(any(_matches(member, item) for member in pattern["#set"]) for item in value)
-        )
+        return isinstance(value, list) and len(pattern["#set"]) == len(value) and _same_elements(pattern["#set"], value)
     return isinstance(value, dict) and pattern.keys() == value.keys() and all(_matches(pattern[name], value[name]) for name in value)
+
+
+def _matches_sent(pattern: Any, messages: list[Any]) -> bool:
+    """Allows a message to be sent twice, because the specification only keeps the set of all messages."""
+    if isinstance(pattern, dict) and "#set" in pattern:
+        return _same_elements(pattern["#set"], messages)
+    return _matches(pattern, messages)
+
+
+def _same_elements(members: list[Any], items: list[Any]) -> bool:
+    """Ignores order and duplicates."""
+    has_all = all(any(_matches(member, item) for item in items) for member in members)
+    return has_all and all(any(_matches(member, item) for member in members) for item in items)
 
 
 def _to_json(value: object) -> object:

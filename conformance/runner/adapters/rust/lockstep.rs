@@ -321,7 +321,7 @@ impl RecordedStep {
     fn check(&self, expected: &Variables, found: &Variables, sent: Vec<Envelope>) -> Result<(), String> {
         let messages = sent.into_iter().map(|envelope| envelope.message).filter(|message| !message.is_null()).collect();
         let result = compare(expected, found).and_then(|()| match &self.sent {
-            Some(pattern) if !matches(pattern, &messages) => Err(format!("sent messages: expected {pattern}, found {messages}")),
+            Some(pattern) if !matches_sent(pattern, &messages) => Err(format!("sent messages: expected {pattern}, found {messages}")),
             _ => Ok(()),
         });
         if !self.wrong {
@@ -354,10 +354,7 @@ fn matches(pattern: &Value, value: &Value) -> bool {
         return options.iter().any(|option| matches(option, value));
     }
     match (pattern["#set"].as_array(), pattern, value) {
-        (Some(members), _, Value::Array(items)) => {
-            members.iter().all(|member| items.iter().any(|item| matches(member, item)))
-                && items.iter().all(|item| members.iter().any(|member| matches(member, item)))
-        }
+        (Some(members), _, Value::Array(items)) => members.len() == items.len() && same_elements(members, items),
         (Some(members), _, _) => members.is_empty() && is_empty(value),
         _ if is_empty(pattern) => is_empty(value),
         (_, Value::Array(p), Value::Array(v)) => p.len() == v.len() && p.iter().zip(v).all(|(p, v)| matches(p, v)),
@@ -365,6 +362,20 @@ fn matches(pattern: &Value, value: &Value) -> bool {
         (_, Value::Number(p), Value::Number(v)) => p.as_f64() == v.as_f64(),
         _ => pattern == value,
     }
+}
+
+/// Allows a message to be sent twice, because the specification only keeps the set of all messages.
+fn matches_sent(pattern: &Value, messages: &Value) -> bool {
+    match (pattern["#set"].as_array(), messages) {
+        (Some(members), Value::Array(items)) => same_elements(members, items),
+        _ => matches(pattern, messages),
+    }
+}
+
+/// Ignores order and duplicates.
+fn same_elements(members: &[Value], items: &[Value]) -> bool {
+    members.iter().all(|member| items.iter().any(|item| matches(member, item)))
+        && items.iter().all(|item| members.iter().any(|member| matches(member, item)))
 }
 
 fn is_empty(value: &Value) -> bool {

@@ -19,6 +19,7 @@ const setOf = (...members: readonly unknown[]): object => ({ '#set': members });
 const oneOf = (...options: readonly unknown[]): object => ({ '#oneOf': options });
 
 const EMPTY: readonly unknown[] = [null, [], {}];
+const PAIR = [['a', 'b'], 1] as const;
 
 /** A pattern, the values that match it, and values that do not. */
 const PATTERNS: readonly (readonly [pattern: unknown, matching: readonly unknown[], others: readonly unknown[]])[] = [
@@ -29,13 +30,19 @@ const PATTERNS: readonly (readonly [pattern: unknown, matching: readonly unknown
   ...[...EMPTY, setOf()].map((empty) => [empty, EMPTY, [0, '', false, [[]], { a: null }]] as const),
   [[1, 2], [[1, 2]], [[2, 1], [1], [1, 2, 2], { 1: 1, 2: 2 }, null]],
   [{ a: 1, b: [] }, [{ a: 1, b: null }], [{ a: 1 }, { a: 1, c: [] }, { a: 1, b: [], c: 1 }, { a: 2, b: [] }, null]],
+  [setOf(1, 2), [[2, 1]], [[1], [1, 1], [1, 2, 1], [1, 2, 3], null, setOf(1, 2)]],
+  // The pattern of a forbidden result may contain a duplicate.
+  [oneOf(setOf(1, 1, 2)), [[1, 2, 1]], [[1, 2]]],
+  [{ a: [setOf(1)] }, [{ a: [[1]] }], [{ a: [[1, 1]] }]],
+  [setOf(oneOf('None', null)), [[null]], [[null, 'None']]],
+  // A function whose keys are not scalars is a set of pairs, and must not repeat a key.
   [
-    setOf(1, 2),
+    setOf(PAIR),
+    [[PAIR]],
     [
-      [2, 1],
-      [1, 2, 1],
+      [PAIR, PAIR],
+      [PAIR, [PAIR[0], 2]],
     ],
-    [[1], [1, 1], [1, 2, 3], null, setOf(1, 2)],
   ],
   [
     setOf(setOf(1, 2), [1, 3]),
@@ -90,6 +97,10 @@ const FILES: readonly (readonly [name: string, file: string, failure?: string])[
   ['an extra variable', file(path([], { initial: { x: 0 } })), 'variable y: expected nothing, found 0'],
   ['an exception', steps({ action: { type: 'Fail' }, changes: {} }), 'planted\n  at '],
   ['messages', steps({ action: send(2, null, 1), changes: {}, sent: setOf(1, 2) }, { action: send(), changes: {}, sent: [] })],
+  ['a message that is sent twice', steps({ action: send(1, 2, 1), changes: {}, sent: setOf(1, 2) })],
+  ['a message that was sent twice when the file was written', steps({ action: send(1), changes: {}, sent: setOf(1, 1) })],
+  ['a duplicate inside a message', steps({ action: send([1, 1]), changes: {}, sent: setOf(setOf(1)) }), 'sent messages: expected'],
+  ['a forbidden message that is sent twice', steps({ action: send(1, 1), changes: {}, sent: setOf(1), wrong: true }), 'forbids'],
   ['messages that the file does not mention', steps({ action: send(1), changes: {} })],
   ['a wrong message', steps({ action: send(2), changes: {}, sent: setOf(1) }), 'sent messages: expected {"#set":[1]}, found [2]'],
   ['a missing message', steps({ action: send(), changes: {}, sent: [1] }), 'sent messages: expected [1], found []'],
