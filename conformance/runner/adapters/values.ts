@@ -13,6 +13,7 @@ import {
   setOf,
   TlaError,
 } from '../../checker/index.ts';
+import { getOrCompute } from '../../support/index.ts';
 import { scalarOf } from '../../traces/index.ts';
 import { withDuplicate } from '../compare/duplicates.ts';
 import { explicit } from '../compare/tla.ts';
@@ -26,6 +27,8 @@ const NIL = /^(nil|none|null)$/i;
 export class Values {
   readonly heap: Heap;
   private readonly model: Model;
+  /** The JSON texts behind each model value that `toValue` has made up. There may be several, because long names are truncated. */
+  private readonly madeUp: Map<number, Set<string>> = new Map();
 
   constructor(model: Model) {
     this.model = model;
@@ -102,15 +105,22 @@ export class Values {
     if (typeof json === 'string') return this.model.modelValues.has(json) ? heap.model(json) : heap.str(json);
     if (typeof json === 'number' && (json | 0) === json) return heap.int(json);
     const shape = like === undefined || scalarOf(this.heap, like) !== undefined ? undefined : like;
+    if (json === undefined || (json === null && shape === undefined)) return heap.model('null');
     // No specification has a model value with a name such as 1.5.
-    if (typeof json !== 'object' || (json === null && shape === undefined)) return heap.model(String(json ?? null));
+    if (typeof json === 'number') return this.standIn(heap.model(String(json)), json);
     try {
       return isFields(json) && sizeOf(json) > 0 ? this.toFunction(json, shape) : this.toCollection(isList(json) ? json : [], shape);
     } catch (error) {
       // TLA+ cannot put values of different kinds into one set.
-      if (error instanceof TlaError) return heap.model(JSON.stringify(json));
+      if (error instanceof TlaError) return this.standIn(heap.model(JSON.stringify(json)), json);
       throw error;
     }
+  }
+
+  /** Remembers the JSON for which a made-up model value stands, and returns that value. */
+  private standIn(id: number, json: Json): number {
+    getOrCompute(this.madeUp, id, () => new Set()).add(JSON.stringify(json));
+    return id;
   }
 
   private toCollection(items: readonly Json[], like: number | undefined): number {
@@ -118,7 +128,8 @@ export class Values {
     if (like !== undefined && heap.isSet(like)) {
       const elements = this.elements(like);
       const values = items.map((item) => this.toValue(item, elements.find((x) => this.fits(item, x)) ?? elements[0]));
-      return withDuplicate(heap, values, 'element') ?? setOf(heap, values);
+      const wrong = withDuplicate(heap, values, 'element');
+      return wrong === undefined ? setOf(heap, values) : this.standIn(wrong, items);
     }
     const entries = like === undefined ? [] : this.entries(like);
     const [[firstKey, firstValue] = []] = entries;
@@ -126,7 +137,8 @@ export class Values {
     if (pairs.length > 0 && pairs.length === items.length) {
       const found = pairs.map(([key, value]): Entry => [this.toValue(key, firstKey), this.toValue(value, firstValue)]);
       const keys = found.map(([key]) => key);
-      return withDuplicate(heap, keys, 'key') ?? functionOf(heap, new Map(found));
+      const wrong = withDuplicate(heap, keys, 'key');
+      return wrong === undefined ? functionOf(heap, new Map(found)) : this.standIn(wrong, items);
     }
     const values = items.map((item, i) => this.toValue(item, entries[i]?.[1] ?? firstValue));
     const isFromZero = firstKey !== undefined && scalarOf(this.heap, firstKey) === 0 && this.isArray(entries);
@@ -145,6 +157,9 @@ export class Values {
 
   /** The value as a pattern for the libraries, which know no types. `sample` shows which JSON form the adapter uses. */
   toPattern(id: number, sample: Json | undefined): Json {
+    // The code never returns the name of a made-up value, so a test that forbade this name would always pass.
+    const texts = this.madeUp.get(id);
+    if (texts !== undefined) return { '#oneOf': Array.from(texts, (text) => inAnyOrder(JSON.parse(text))) };
     const scalar = scalarOf(this.heap, id);
     if (scalar !== undefined) return this.isNil(id) ? { '#oneOf': [scalar, null] } : scalar;
     if (this.heap.isSet(id)) {
@@ -182,6 +197,12 @@ export class Values {
   private isNil(id: number): boolean {
     return this.heap.kind(id) === K_MODEL && NIL.test(this.heap.modelName(id));
   }
+}
+
+/** A pattern for this JSON that ignores the order of each array, because any array may be a set. */
+function inAnyOrder(json: Json): Json {
+  if (isList(json)) return { '#set': json.map(inAnyOrder) };
+  return isFields(json) ? Object.fromEntries(Object.entries(json).map(([name, value]) => [name, inAnyOrder(value)])) : json;
 }
 
 function sizeOf(json: Json | undefined): number {

@@ -73,6 +73,26 @@ test.each<[string, unknown, unknown, string]>([
   expect((await run(wrong)).details).toContain(`duplicate ${duplicate}`);
 });
 
+const PAIR = { '#set': [{ '#set': [1] }, 0] };
+
+test.each<[string, unknown, unknown]>([
+  ['{{1}, {2}}', [1, 1], { '#set': [1, 1] }],
+  ['{[k \\in {<<1>>} |-> n] : n \\in 0 .. 1}', new Map([1, 1].map((k) => [[k], 0])), { '#set': [PAIR, PAIR] }],
+  ['{{1}, {2}}', [1, 'a'], { '#set': [1, 'a'] }],
+  ['{1, 2}', 1.5, 1.5],
+])('an exported counterexample forbids what the code returned, even if that is no TLA+ value (%s, %j)', async (choices, wrong, pattern) => {
+  const set = `Set == ~done /\\ done' = TRUE /\\ x' \\in ${choices}`;
+  folder.write(module('Choose', `VARIABLES done, x\nInit == done = FALSE /\\ x = {}\n${set}\nNext == Set`));
+  const { paths } = await check(folder, {
+    spec: 'Choose.tla',
+    relation: 'refines',
+    create: () => ({ done: false }),
+    act: (system) => void Object.assign(system, { done: true }),
+    read: ({ done }) => ({ done, x: done ? wrong : [] }),
+  });
+  expect(paths?.[0].steps).toEqual([{ action: { type: 'Set' }, changes: { done: true, x: { '#oneOf': [pattern] } }, wrong: true }]);
+});
+
 test('a replay without a specification names a duplicate', () => {
   const expected = { members: new Set(['a', 'b']) };
   expect(differences(expected, { members: ['b', 'a'] }, 'x')).toEqual([]);
