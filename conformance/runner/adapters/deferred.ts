@@ -45,9 +45,12 @@ export class Work {
   /** True if the runner also waits a while for timers, sockets and processes. */
   readonly isPatient: boolean;
   readonly clock: Clock | undefined;
+  /** The option of the binding that cannot be combined with `clock`, if it has one. */
+  readonly excludesClock: string | undefined;
 
-  constructor(isPatient: boolean, clock?: Clock) {
+  constructor(isPatient: boolean, clock?: Clock, excludesClock?: string) {
     this.clock = clock;
+    this.excludesClock = excludesClock;
     this.isPatient = isPatient;
   }
 }
@@ -98,11 +101,7 @@ export class Tracker {
       if (process.listenerCount('uncaughtException') === 1) throw error;
     } else if (work === this.running && work.hasTasks) work.failure ??= { error };
     else
-      this.stray ??= new TlaError(
-        'config',
-        `The code threw an error after its action had ended: ${messageOf(error)}. ` +
-          "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`",
-      );
+      this.stray ??= new TlaError('config', `The code threw an error after its action had ended: ${messageOf(error)}. ${adviceFor(work)}`);
   };
 
   /** Work belongs to the system that runs now, because it may share a queue with a system of an earlier replay. */
@@ -208,6 +207,13 @@ function isOpen(resource: Resource): boolean {
 function endsSoon({ type, object }: Resource): boolean {
   if (type === 'Timeout') return Reflect.get(object, '_idleTimeout') <= 1 && !Reflect.get(object, '_repeat');
   return type === 'Immediate' || OPERATION.test(type);
+}
+
+/** How to prevent a late error. It advises only options that the binding can add. */
+function adviceFor({ clock, excludesClock }: Work): string {
+  if (excludesClock === 'concurrency') return 'Give it `world.setTimeout` to control its timers, or stop its work in `teardown`';
+  if (clock !== undefined || excludesClock !== undefined) return 'Stop its work in `teardown`';
+  return "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`";
 }
 
 function describe(resource: Resource, { clock }: Work): string {

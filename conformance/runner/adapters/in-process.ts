@@ -85,6 +85,9 @@ const IF_LATE: Readonly<Record<Caller, string>> = {
   'A wrapped function': NO_LOCK,
 };
 
+/** The options that a binding cannot combine with `clock`. */
+const EXCLUDE_CLOCK = ['concurrency', 'copy', 'returns'] as const;
+
 export class InProcess<S, A, C> implements Driver {
   gap: string | undefined;
   isKeyPartial = false;
@@ -270,7 +273,8 @@ export class InProcess<S, A, C> implements Driver {
     const clock = this.adapter.clock && new Clock();
     const around = new Surroundings(node ?? '', scheduler, clock);
     this.worlds.add(around.world);
-    const work = new Work(isPatient, clock);
+    const excludesClock = EXCLUDE_CLOCK.find((option) => this.adapter[option] !== undefined);
+    const work = new Work(isPatient, clock, excludesClock);
     // The code gets copies, because it may keep and change them.
     const create = (): S | Promise<S> => this.adapter.create(fromJson(this.setting.constants), around.world);
     const result = toJson(this.adapter.returns?.initial, '`returns.initial`');

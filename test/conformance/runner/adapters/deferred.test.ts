@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { pbkdf2, randomBytes } from 'node:crypto';
 import { readFile, readFileSync } from 'node:fs';
 import { readFile as read } from 'node:fs/promises';
@@ -103,4 +104,25 @@ test('an exception in a nextTick callback is reported as a divergence', async ()
   };
   const { divergence } = await checked(() => () => process.nextTick(fail));
   expect(divergence?.message).toBe('the code raised an error in Set: no listener');
+});
+
+test.each<[string, object, string]>([
+  ['no options', {}, "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`"],
+  ['concurrency', { concurrency: 2 }, 'Give it `world.setTimeout` to control its timers, or stop its work in `teardown`'],
+  ['copy', { copy: (s: object) => ({ ...s }) }, 'Stop its work in `teardown`'],
+  ['clock', { clock: 'virtual' }, 'Stop its work in `teardown`'],
+])('the advice for an error of an earlier system names only options that the binding can add (it has %s)', async (_, options, advice) => {
+  // Each system throws in the context of the first one, as a timer of that system would.
+  let inFirst: ReturnType<typeof AsyncLocalStorage.snapshot> | undefined;
+  const create = () => {
+    inFirst?.(() => process.nextTick(fail));
+    inFirst ??= AsyncLocalStorage.snapshot();
+    return { x: 0 };
+  };
+  const fail = () => {
+    throw new Error('too late');
+  };
+  const act = (s: { x: number }) => void Object.assign(s, { x: 1 });
+  const result = check(folder, { spec: 'Once.tla', timeout: 1e5, create, act, read: ({ x }) => ({ x }), ...options });
+  await expect(result).rejects.toThrow(`The code threw an error after its action had ended: too late. ${advice}`);
 });
