@@ -35,9 +35,14 @@ function genSearch(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   const { mode } = from;
   const { x: action, ctx } = enclosed(g, given, from, false);
   const { symbols, values } = passedSymbols(g, action, ctx, 'ENABLED');
-  const key = `enabled ${mode} ${g.ordinal(action)} ${symbols.map((sym) => hasTwoStates(lookup(ctx.env, sym)?.binding))}`;
+  const key = `enabled ${mode} ${g.ordinal(action)} ${varyingKey(symbols, ctx)}`;
   const find = getOrCompute(g.functions, key, () => g.ref('enabled', finderOf(g.fork(), action, symbols, ctx)));
   return bool(g.at(x.loc, `${find}(${[`Z.row('${mode}')`, ...values].join(', ')})`));
+}
+
+/** A search refuses to prime the arguments that read the state, so two uses can share it only if those arguments are the same. */
+function varyingKey(symbols: Passed['symbols'], ctx: Ctx): string {
+  return symbols.map((sym) => hasTwoStates(lookup(ctx.env, sym)?.binding)).join();
 }
 
 /** Whether the initial predicate has assigned every variable. */
@@ -52,7 +57,7 @@ export function genOwnEnabled(g: Gen, own: OwnAction, from: Ctx, loc: Loc): Code
   const { action, variables, current } = inOwnTerms(closed, own, renamed);
   const { symbols, values } = passedSymbols(g, action, ctx, 'ENABLED');
   const parts = closed.k === 'angleAction' ? [closed.action, closed.sub] : [closed];
-  const key = `enabled own ${[...parts, ...own.values].map((x) => g.ordinal(x))} ${renamed.map((v) => v?.index)}`;
+  const key = `enabled own ${[...parts, ...own.values].map((x) => g.ordinal(x))} ${renamed.map((v) => v?.index)} ${varyingKey(symbols, ctx)}`;
   const model = { ...g.model, module: { ...g.model.module, variables } };
   const find = getOrCompute(g.functions, key, () =>
     g.ref('enabled', finderOf(g.fork(model, plainLayout({ variables })), action, symbols, ctx)),

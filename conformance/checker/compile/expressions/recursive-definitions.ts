@@ -19,8 +19,13 @@ import { isPureOperator, remembered } from '../passes/pure-calls.ts';
 /** Marks a function value that is being computed. No value has this id. */
 const BEGUN = -4;
 
-/** How an argument is passed: as a value, as a function that computes it, or as two such functions, for the current and the next state. */
-export type Passing = 'value' | 'lazy' | 'both';
+/**
+ * How an argument is passed: as a value, as a function that computes it, or as two such functions, for the current and the next state.
+ *
+ * `varying` is like `lazy`, for a call in the next state, where invariants are evaluated. Only an ENABLED can prime the argument there.
+ * The parameter gets a `next` all the same, so that the ENABLED refuses the prime instead of taking the argument for a constant.
+ */
+export type Passing = 'value' | 'lazy' | 'both' | 'varying';
 
 /** Whether the body of a definition contains a prime, also through the names around it. */
 function hasPrimedBody(g: Gen, op: OpSym, env: Env | undefined): boolean {
@@ -135,9 +140,19 @@ export function passingOf(g: Gen, op: OpSym, args: readonly Arg[], env: Env | un
   if (analysis.searches(bodyOf(op)) && args.some(isPrimed)) g.refuse(ctx, RECURSION_AROUND_SEARCH, op.loc);
   const hasTwoStates = ctx.mode === 'S' && (hasPrimedBody(g, op, env) || args.some((a) => a.k === 'opArg' && isPrimed(a)));
   const strict = analysis.strictParams(op);
-  return args.map((a, i) =>
-    hasTwoStates && (a.k === 'opArg' || readsState(analysis, a, ctx.env)) ? 'both' : strict.has(i) ? 'value' : 'lazy',
-  );
+  return args.map((a, i) => {
+    if (hasTwoStates && (a.k === 'opArg' || readsState(analysis, a, ctx.env))) return 'both';
+    if (ctx.mode === 'T' && variesInSearch(g, op, a, args, env, ctx)) return 'varying';
+    return strict.has(i) ? 'value' : 'lazy';
+  });
+}
+
+/** Whether an ENABLED may receive a value that depends on the state through the argument `a`, or as an argument of the operator `a`. */
+function variesInSearch({ analysis }: Gen, op: OpSym, a: Arg, args: readonly Arg[], env: Env | undefined, ctx: Ctx): boolean {
+  if (a.k !== 'opArg') return analysis.searches(bodyOf(op)) && readsState(analysis, a, ctx.env);
+  if (!analysis.searches(asExpression(a))) return false;
+  const isVarying = (other: Arg): boolean => other !== a && readsState(analysis, asExpression(other), ctx.env);
+  return args.some(isVarying) || readsState(analysis, bodyOf(op), op.captures ? lookup(env, op)?.at : undefined);
 }
 
 /** Compiles a call of a RECURSIVE operator. */
@@ -177,7 +192,7 @@ export function receive(
     names.push(js, ...(next === undefined ? [] : [next]));
     if (sym.arity > 0) return { sym, binding: { k: 'function', js, next }, outer: rest };
     const code: Code = { js: passing[i] === 'value' ? js : `FORCE(${js})`, rep: 'id', lazy: true };
-    return { sym, binding: { k: 'code', code, next: next && `FORCE(${next})` }, outer: rest };
+    return { sym, binding: { k: 'code', code, next: passing[i] === 'varying' ? code.js : next && `FORCE(${next})` }, outer: rest };
   }, outer);
   return { names, env };
 }
@@ -189,7 +204,7 @@ function operatorFunction(g: Gen, { op, loc }: OpArg, how: Passing, ctx: Ctx): s
   if (known?.k === 'function' && (known.next !== undefined) === (how === 'both')) return known.js;
   const arity = op.k === 'op' ? op.params.length : op.arity;
   const params = Array.from({ length: arity }, () => parameterAt(loc));
-  const passing = params.map((): Passing => (how === 'both' ? how : 'lazy'));
+  const passing = params.map((): Passing => (how === 'value' ? 'lazy' : how));
   const { names, env } = receive(g, params, passing, ctx.env);
   const inner = { ...g.loop(ctx), env };
   const js = g.any({ k: 'call', op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc }, inner);

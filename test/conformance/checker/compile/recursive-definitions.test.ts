@@ -53,6 +53,36 @@ it('ENABLED of an action that is passed as an argument to a recursive operator i
   expect(check("x' = 1 /\\ y' = 1", rule).error?.errorClass).toBe('unsupported');
 });
 
+/** Checks an invariant that may use `Can`, and `I!Can` of an instance that substitutes an expression for its variable. */
+function checkEnabled(invariant: string, condition: string) {
+  const can = `RECURSIVE Can(_, _)\nCan(n, e) == IF n = 0 THEN ENABLED (x' = 1 - x /\\ ${condition}) ELSE Can(n - 1, e)`;
+  const start = (name: string) => `---- MODULE ${name} ----\nEXTENDS Integers\nVARIABLE x\n${can}\n`;
+  const inner = { path: 'Inner.tla', text: `${start('Inner')}CanVary(n) == Can(n, x)\n====` };
+  const withOperator = 'RECURSIVE With(_, _, _)\nWith(F(_), n, e) == IF n = 0 THEN F(e) ELSE With(F, n - 1, e)';
+  const text = `${start('M')}${withOperator}\nI == INSTANCE Inner WITH x <- x + 0\nInit == x = 0\nNext == x' = 1 - x\nInv == ${invariant}\n====`;
+  const config = { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Inv' };
+  return checkModel(
+    loadModel({ path: 'M.tla', text }, config, (name) => (name === 'Inner' ? inner : undefined)),
+    { audit: 'off' },
+  );
+}
+
+const KEEPS = "LAMBDA v : ENABLED (x' = 1 - x /\\ v' = v)";
+
+it.each(['Can(1, x)', 'I!CanVary(1)', 'I!Can(1, 5) /\\ I!CanVary(1)', `With(${KEEPS}, 1, x)`])(
+  'an invariant is reported as unsupported if ENABLED primes an argument of a recursive operator that reads the state: %s',
+  (invariant) => {
+    expect(checkEnabled(invariant, "e' = e").error?.errorClass).toBe('unsupported');
+  },
+);
+
+it('in an invariant, ENABLED may prime a constant argument of a recursive operator, and read any argument without a prime', () => {
+  expect(checkEnabled("With(LAMBDA v : ENABLED (x' = 1 - x /\\ x' # v), 1, x)", 'TRUE').verdict).toBe('ok');
+  expect(checkEnabled(`Can(1, 5) /\\ I!Can(1, 5) /\\ With(${KEEPS}, 1, 5)`, "e' = e").verdict).toBe('ok');
+  expect(checkEnabled('Can(x + 1, x) /\\ I!CanVary(x + 1)', "x' # e").verdict).toBe('ok');
+  expect(checkEnabled('Can(x + 1, x)', "x' = e").verdict).toBe('safety');
+});
+
 it.each([1, 4, 8, 12, 16])('a recursive operator inside ENABLED or a composition sees all %i bound variables around it', (count) => {
   const names = Array.from({ length: count }, (_, i) => `b${i}`);
   const sum = names.join(' + ');
