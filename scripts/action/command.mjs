@@ -1,11 +1,55 @@
 /** Turns the action's inputs into a command line. */
 import { execSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const PACKAGE = 'lockstep-consensus';
 const PROGRAM = 'bin/lockstep.mjs';
+const COMMANDS = ['check', 'conform', 'validate', 'review'];
+
+/**
+ * @typedef {object} Command
+ * @property {string} run the command of Lockstep, such as `check`
+ * @property {string} program
+ * @property {string[]} words the program's arguments
+ * @property {string} cwd
+ * @property {boolean} isOwnCopy whether the program is the action's own copy of Lockstep
+ * @property {{ report: string, markdown: string, sarif: string, annotations: string }} files where the command writes its results
+ */
+
+/**
+ * @param {(name: string) => string} input returns an input of the action
+ * @param {NodeJS.ProcessEnv} env
+ * @param {(name: string) => string} newFolder makes a folder for the results
+ * @returns {Command}
+ * @throws if the inputs are wrong, or the project's Lockstep is not installed
+ */
+export function commandFor(input, env, newFolder) {
+  const run = input('run');
+  if (!COMMANDS.includes(run)) throw new Error(`The input run must be one of ${COMMANDS.join(', ')}, but it is "${run}".`);
+  if (run !== 'review' && input('base') !== '') throw new Error(`The input base applies to review, but not to ${run}.`);
+  const workspace = resolve(env.GITHUB_WORKSPACE ?? '.');
+  const cwd = resolve(workspace, input('working-directory'));
+  if (!existsSync(cwd)) throw new Error(`The working directory ${cwd} does not exist.`);
+  const [program = '', ...start] = input('command') === '' ? lockstepFor(cwd, workspace) : wordsOf(input('command'));
+  const isOwnCopy = input('command') === '' && !start[0]?.startsWith(workspace);
+  const given = wordsOf(input('arguments'));
+
+  const own = newFolder(`lockstep-${run}`);
+  const sarif = `${own}.sarif`;
+  const annotations = `${own}.annotations`;
+  const report = resolve(cwd, optionIn(given, '--report') ?? own);
+  const markdown = resolve(cwd, optionIn(given, '--markdown') ?? `${own}.md`);
+
+  const unlessGiven = (/** @type {string} */ option, /** @type {string} */ path) => (optionIn(given, option) ? [] : [option, path]);
+  const base = input('base') || (env.GITHUB_BASE_REF ? `origin/${env.GITHUB_BASE_REF}` : 'HEAD~1');
+  const first = run === 'review' ? [base, ...unlessGiven('--markdown', markdown)] : ['--reporter', `github=${annotations}`];
+  const cache =
+    input('cache') !== '' && ['check', 'conform'].includes(run) ? unlessGiven('--cache', resolve(workspace, input('cache'))) : [];
+  const words = [...start, run, ...first, ...cache, '--reporter', `sarif=${sarif}`, ...unlessGiven('--report', report), ...given];
+  return { run, program, words, cwd, isOwnCopy, files: { report, markdown, sarif, annotations } };
+}
 
 /**
  * Splits text at white space. Quotes count only around a whole word, so `--constant Name="a"` keeps the quotes of its TLA+ string.

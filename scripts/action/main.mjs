@@ -5,10 +5,8 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { lockstepFor, optionIn, wordsOf } from './command.mjs';
+import { commandFor } from './command.mjs';
 import { writeComment } from './comment.mjs';
-
-const COMMANDS = ['check', 'conform', 'validate', 'review'];
 
 const { env } = process;
 const input = (/** @type {string} */ name) => (env[`INPUT_${name.toUpperCase()}`] ?? '').trim();
@@ -46,33 +44,15 @@ function newFolder(name) {
  * @throws if Lockstep could not start, or ended without a report
  */
 function runLockstep() {
-  const run = input('run');
-  if (!COMMANDS.includes(run)) throw new Error(`The input run must be one of ${COMMANDS.join(', ')}, but it is "${run}".`);
-  if (run !== 'review' && input('base') !== '') throw new Error(`The input base applies to review, but not to ${run}.`);
-  const workspace = resolve(env.GITHUB_WORKSPACE ?? '.');
-  const cwd = resolve(workspace, input('working-directory'));
-  if (!existsSync(cwd)) throw new Error(`The working directory ${cwd} does not exist.`);
-  const [program = '', ...start] = input('command') === '' ? lockstepFor(cwd, workspace) : wordsOf(input('command'));
-  const given = wordsOf(input('arguments'));
-
-  const own = newFolder(`lockstep-${run}`);
-  const [sarif, annotations] = [`${own}.sarif`, `${own}.annotations`];
-  const report = resolve(cwd, optionIn(given, '--report') ?? own);
-  const markdown = resolve(cwd, optionIn(given, '--markdown') ?? `${own}.md`);
+  const { run, program, words, cwd, isOwnCopy, files } = commandFor(input, env, newFolder);
+  const { report, markdown, sarif, annotations } = files;
   const summary = join(report, 'summary.md');
-  const unlessGiven = (/** @type {string} */ option, /** @type {string} */ path) => (optionIn(given, option) ? [] : [option, path]);
-  const base = input('base') || (env.GITHUB_BASE_REF ? `origin/${env.GITHUB_BASE_REF}` : 'HEAD~1');
-  const first = run === 'review' ? [base, ...unlessGiven('--markdown', markdown)] : ['--reporter', `github=${annotations}`];
-  const cache =
-    input('cache') !== '' && ['check', 'conform'].includes(run) ? unlessGiven('--cache', resolve(workspace, input('cache'))) : [];
-  const argv = [run, ...first, ...cache, '--reporter', `sarif=${sarif}`, ...unlessGiven('--report', report), ...given];
 
   // A file of an earlier run must not pass for this run's result.
   for (const file of [markdown, summary]) rmSync(file, { force: true });
   // Reports would print the path of the action's own copy, which exists only on the runner.
-  const isOwnCopy = input('command') === '' && !start[0]?.startsWith(workspace);
   const passed = { ...(isOwnCopy && { LOCKSTEP_COMMAND: 'lockstep' }), ...env, INPUT_TOKEN: undefined };
-  const { status, signal, error } = spawnSync(program, [...start, ...argv], { cwd, env: passed, stdio: ['ignore', 'inherit', 'inherit'] });
+  const { status, signal, error } = spawnSync(program, words, { cwd, env: passed, stdio: ['ignore', 'inherit', 'inherit'] });
   if (error !== undefined) throw new Error(`${program} could not be started: ${error.message}`);
   const ending = status === null ? `was stopped by ${signal}` : `ended with exit code ${status}`;
   if (!existsSync(sarif)) throw new Error(`Lockstep ${ending}, and wrote no report. The log of the step shows why.`);
