@@ -48,13 +48,18 @@ export function flatten(module: ResolvedModule, overrides: Overrides): ResolvedM
       return op && meant(op);
     },
   };
+  let arePrimesChecked = false;
   for (const { name, loc, sym, by } of overrides.replacements) {
     const level = levelOfOperator(copier.finished(copier.copy(by)));
     if (level > 0 && sym.k === 'const' && sym.arity === 0) {
       const message = `The configuration replaces the constant ${name} by ${by.name}, which is not constant`;
       throw new TlaError('config', message, (by.body && variableIn(by.body))?.loc ?? loc);
     }
-    if (level > 1 && (sym.k === 'const' || levelOfOperator(sym) < 2)) checkPrimes(flat.allDefinitions);
+    // One check is enough, because the definitions already contain all replacements.
+    if (!arePrimesChecked && level > 1 && (sym.k === 'const' || levelOfOperator(sym) < 2)) {
+      checkPrimes(flat.allDefinitions);
+      arePrimesChecked = true;
+    }
   }
   return flat;
 }

@@ -1,7 +1,7 @@
 /** Finds what a repository has for CI to check, and how a runner can install it. It runs none of the repository's code. */
 
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, posix } from 'node:path';
+import { basename, dirname, join, posix, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import { modelsBelow } from '../../runner/index-node.ts';
 import { git, isFolder, isRegularFile, packageOf, readTextFile } from '../../support/index-node.ts';
@@ -48,7 +48,8 @@ export function survey(folder: string): Survey {
     [...new Set(git(cwd, ['ls-files', '-z', '--full-name', '--cached', '--others', '--exclude-standard']).split('\0'))]
       .filter((file) => !file.split('/').includes('node_modules') && isRegularFile(join(root, file)))
       .sort();
-  const [all, files] = [new Set(list(root)), new Set(list(folder))];
+  const all = new Set(list(root));
+  const files = resolve(folder) === resolve(root) ? all : new Set(list(folder));
   const notes: string[] = [];
 
   const { models, unusable } = modelsBelow(root, '.');
