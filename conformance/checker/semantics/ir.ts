@@ -110,7 +110,8 @@ export function searched({ action, sub }: OwnAction): X {
 
 /**
  * Resolved expressions. `prim` operators: see `PRIMITIVES` in scope.ts; `/\` and `\/` take any number of arguments. If the configuration has
- * overridden a name, `replaces` is the name that the text has. Only reports use it.
+ * overridden a name, `replaces` is the name that the text has. It never changes a value, but it names actions and properties, so reports,
+ * bindings and `validate` depend on it.
  */
 export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
   | { readonly k: 'num'; readonly value: bigint }
