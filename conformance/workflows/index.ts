@@ -8,7 +8,7 @@ export { vacuityProblem } from './check/vacuity.ts';
 export { claim, MAX_LISTED_MODELS, total, wordOf } from './conform/claim.ts';
 export { conformReport } from './conform/findings.ts';
 export { cacheEntries, compareAll, longestFirst, type Observer, replayAll, replayJobCount } from './conform/jobs.ts';
-export { catalogueFor, isBindingPath, isOwnModel } from './conform/load.ts';
+export { catalogueFor, isBindingFile, isBindingPath, isOwnModel } from './conform/load.ts';
 export {
   byModel,
   type ConformReport,

@@ -21,17 +21,12 @@ import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import { hostedExplorer, isChild, modelsOf, selectModels, typedPath } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
 import { inOrder, shellLine, withAbortSignal } from '../../support/index-node.ts';
-import { catalogueFor } from '../../workflows/index.ts';
+import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host, Io } from '../shared/host.ts';
 import type { beginShare } from '../shared/shards.ts';
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
-
-/** Whether an argument names a file of bindings, and not a protocol such as `storage/log-file`. */
-export function isBindingFile(argument: string): boolean {
-  return /\.([cm]?[jt]s|json)$/.test(argument);
-}
 
 export type CodeFlags = Omit<Request, 'catalogues' | 'known' | 'protocol'> & { readonly generated?: boolean };
 

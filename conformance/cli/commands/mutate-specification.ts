@@ -11,12 +11,12 @@ import { type Overrides, refuseMisspelledOverrides } from '../../runner/index.ts
 import { entriesOf, findModel, manifestOf, modelsOf, packageRoot, pathsOf, selectModels, typedPath } from '../../runner/index-node.ts';
 import { counted, stopwatch } from '../../support/index.ts';
 import { inOrder, isFile } from '../../support/index-node.ts';
-import { catalogueFor } from '../../workflows/index.ts';
+import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host } from '../shared/host.ts';
 import { libraryOption, nameList, operatorName, positiveInteger, repeated } from '../shared/options.ts';
 import { seedOption } from '../shared/seed.ts';
-import { isBindingFile, type MutationJob } from './mutate-code.ts';
+import type { MutationJob } from './mutate-code.ts';
 
 export interface SpecFlags extends Overrides, Omit<SpecRequest, 'models'> {
   readonly config?: readonly string[];

@@ -113,9 +113,14 @@ function definitionIn(module: ResolvedModule | undefined, name: string | undefin
 /** Longer values are truncated, to keep the list of bounds short. */
 const VALUE_LENGTH = 60;
 
-/** The lines of the configuration, such as `N = 3` and `Quorum <- Majorities`. A line such as `a1 = a1` only declares a model value, and is left out. */
-export function settingsOf({ values, heap, module }: Model, shown: (value: string) => string = (text) => text): readonly string[] {
-  const given = [...values].flatMap(([{ name }, value]) => (heap.toText(value) === name ? [] : `${name} = ${shown(heap.toText(value))}`));
+/** A constant's line of the configuration, such as `N = 3`. It is undefined for a line such as `a1 = a1`, which only declares a model value. */
+export function settingText(name: string, value: string, shown: (value: string) => string = (text) => text): string | undefined {
+  return value === name ? undefined : `${name} = ${shown(value)}`;
+}
+
+/** The lines of the configuration, such as `N = 3` and `Quorum <- Majorities`. */
+export function settingsOf({ values, heap, module }: Model, shown?: (value: string) => string): readonly string[] {
+  const given = [...values].flatMap(([{ name }, value]) => settingText(name, heap.toText(value), shown) ?? []);
   return [...new Set([...given, ...(module.replacements ?? []).map(({ name, by }) => `${name} <- ${by}`)])];
 }
 

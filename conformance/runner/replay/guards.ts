@@ -13,6 +13,7 @@ import {
   withoutProperties,
   type X,
 } from '../../checker/index.ts';
+import { settingText } from '../project/subject.ts';
 
 /** A condition in the specification or in the code. */
 export interface Guard {
@@ -60,9 +61,8 @@ export function constantsIn(model: Model, formula: X, only?: string): readonly s
   const visit = (x: X, outer: boolean): void => {
     const counts = outer || formatLoc(x.loc) === only;
     const value = x.k === 'ref' && x.sym.k === 'const' ? model.values.get(x.sym) : undefined;
-    const text = value === undefined ? undefined : model.heap.toText(value);
-    // `a1 = a1` only declares a model value.
-    if (counts && x.k === 'ref' && text !== undefined && text !== x.sym.name) found.add(`${x.sym.name} = ${text}`);
+    const setting = x.k === 'ref' && value !== undefined ? settingText(x.sym.name, model.heap.toText(value)) : undefined;
+    if (counts && setting !== undefined) found.add(setting);
     const seen = entered[counts ? 1 : 0];
     if (x.k === 'call' && x.replaces !== undefined) {
       if (counts) found.add(`${x.replaces.name} <- ${x.op.name}`);

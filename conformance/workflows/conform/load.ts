@@ -14,9 +14,14 @@ export function isOwnModel(name: string | undefined): boolean {
   return modelsOf({ bindings, root: '' }).some((model) => model.name === name);
 }
 
-/** Whether an argument names a file, and not one of Lockstep's protocols or a part of one. */
+/** Whether an argument has the extension of a file of bindings. */
+export function isBindingFile(argument: string): boolean {
+  return /\.([cm]?[jt]s|json)$/.test(argument);
+}
+
+/** Like `isBindingFile`, but also accepts a path without an extension, unless it names a part of a protocol, such as `storage/log-file`. */
 export function isBindingPath(argument: string): boolean {
-  return /[/\\]|\.([cm]?[jt]s|json)$/.test(argument) && !bindings.some((b) => titleOf(b) === argument);
+  return isBindingFile(argument) || (/[/\\]/.test(argument) && !bindings.some((b) => titleOf(b) === argument));
 }
 
 /** The bindings that an argument names: `all`, a protocol of this package or a part of one, or a file that exports bindings. */

@@ -90,13 +90,13 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
   const outer = all.filter((inner) => !all.some((one) => encloses(one, inner))).map((one) => pieceOf(one, folder));
   const behaviour = neededBy(module, namesOf([specification, init, next]));
   return {
-    constants: constantsIn(behaviour),
+    constants: constantNames(behaviour),
     pieces: groupBy(outer, ({ name }) => name),
     steps: new Set([...steps].filter(isWritten).map(({ name }) => name)),
   };
 }
 
-function constantsIn(definitions: Iterable<OpSym>): ReadonlySet<string> {
+function constantNames(definitions: Iterable<OpSym>): ReadonlySet<string> {
   const found = new Set<string>();
   const visit = (x: X): void => {
     if (x.k === 'ref' && x.sym.k === 'const') found.add(x.sym.name);
