@@ -89,8 +89,6 @@ export class Cluster {
   readonly broken: Map<RaftRule, number> = new Map();
   /** Like `broken`, for the second level. It steers the search, so it also has rules that a race may only seem to break. */
   readonly warnings: Map<RaftRule, number> = new Map();
-  /** Set once a step was left unfinished. The kit then misses states, so it cannot judge the second level. */
-  hasRace = false;
   /** Set if the search for an order of the clients' requests has reached its limit. */
   hasUncheckedReads = false;
   /** The number of steps after which the faults ended. */
@@ -108,6 +106,11 @@ export class Cluster {
     this.setup = setup;
   }
 
+  /** Whether a step was left unfinished. The kit then misses states, so it cannot judge the second level. */
+  get hasRace(): boolean {
+    return this.events.some(({ step }) => step.hold !== undefined);
+  }
+
   /** @throws TlaError if a node cannot be created */
   *start(): Waiting<void> {
     const { judge, names, nodes } = this.setup;
@@ -117,7 +120,7 @@ export class Cluster {
       if ('error' in output) throw new TlaError('config', `The node ${name} cannot be created or read: ${output.error}`);
       this.absorb(name, output, -1);
       this.initial.set(name, this.view(name));
-      this.check({ node: name, event: 'start', view: this.view(name), commands: [], confirmed: [] });
+      this.check({ node: name, event: 'start', view: this.view(name), submitted: 0, confirmed: [] });
     }
   }
 
@@ -176,7 +179,7 @@ export class Cluster {
       request: input.type === 'Submit' ? input.command : input.type === 'Query' ? input.id : undefined,
       answers,
       observation: isNew
-        ? { node, event: type === 'restart' ? type : 'step', view, commands: [...this.clients.commands], confirmed }
+        ? { node, event: type === 'restart' ? type : 'step', view, submitted: this.clients.commands.length, confirmed }
         : undefined,
       before,
       after,
@@ -231,7 +234,6 @@ export class Cluster {
       this.absorb(node, output, position);
       const answers = output.status.answers.filter((answer) => this.clients.hear(answer, position));
       const isHeld = overlaps || (pause !== undefined && output.status.pauses >= pause && output.status.paused > 0);
-      this.hasRace ||= isHeld;
       if (isHeld || answers.length > 0 || this.view(node) !== before || this.messages.length > count)
         return { hold: isHeld ? hold : undefined, answers };
     }
@@ -336,7 +338,7 @@ export class Cluster {
 
   private check(observation: Observation): void {
     const { judge, names, isAudited } = this.setup;
-    for (const rule of judge.observe(observation, isAudited)) {
+    for (const rule of judge.observe(observation, this.clients.commands, isAudited)) {
       if (!this.hasRace || !isStepRule(rule)) this.breaks(rule);
       const isWarning = this.hasRace ? rule === 'OnlyCompleteLogsCanWin' && !names.some((name) => this.isHeld(name)) : isStepRule(rule);
       if (isWarning && !this.warnings.has(rule)) this.warnings.set(rule, this.events.length);

@@ -65,7 +65,8 @@ export interface Observation {
   readonly node: string;
   readonly event: 'start' | 'restart' | 'step';
   readonly view: View;
-  readonly commands: readonly string[];
+  /** The number of commands so far. */
+  readonly submitted: number;
   readonly confirmed: readonly string[];
 }
 
@@ -105,7 +106,7 @@ export class Judge {
   }
 
   /** Returns the rules that a change of one node breaks. @param isAudited whether the reference interpreter evaluates the rules too */
-  observe({ node, event, view, commands, confirmed }: Observation, isAudited: boolean): readonly RaftRule[] {
+  observe({ node, event, view, confirmed }: Observation, commands: readonly string[], isAudited: boolean): readonly RaftRule[] {
     const { program, heap, audit, state: before } = this;
     this.observed += 1;
     loadValues(program, before);

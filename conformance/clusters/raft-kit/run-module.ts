@@ -40,7 +40,7 @@ function viewText({ term, state, log, commitIndex, members, applied = [] }: View
   return `[term |-> ${term}, state |-> "${state}", log |-> <<${entries}>>, commitIndex |-> ${commitIndex}, applied |-> <<${applied.map(quoted).join(', ')}>>, members |-> ${setText(members.map(setText))}]`;
 }
 
-function moduleText({ initial, setup: { names, nodes } }: Cluster, events: readonly Event[]): string {
+function moduleText({ initial, clients, setup: { names, nodes } }: Cluster, events: readonly Event[]): string {
   const messageOf = ({ from, node, number, body }: Message): string => {
     const content = nodes.content(body);
     const { type, kind } = asRecord(content ?? {});
@@ -51,7 +51,7 @@ function moduleText({ initial, setup: { names, nodes } }: Cluster, events: reado
   const inFlight = (position: number): readonly Message[] =>
     events.slice(position + 1).flatMap(({ received }) => (received !== undefined && received.cause <= position ? [received] : []));
   const latest = new Map<string, View>();
-  let submitted: readonly string[] = [];
+  let submitted = 0;
   const line = (
     type: string,
     node: string,
@@ -60,9 +60,9 @@ function moduleText({ initial, setup: { names, nodes } }: Cluster, events: reado
     position: number,
   ): string => {
     latest.set(node, seen.view);
-    submitted = seen.commands ?? submitted;
+    submitted = seen.submitted ?? submitted;
     return `    [type |-> "${type}", node |-> ${node}, other |-> ${other}, seen |-> ${viewText(seen.view)},
-     commands |-> ${setText(submitted.map(quoted))}, confirmed |-> ${setText(seen.confirmed?.map(quoted) ?? [])},
+     commands |-> ${setText(clients.commands.slice(0, submitted).map(quoted))}, confirmed |-> ${setText(seen.confirmed?.map(quoted) ?? [])},
      msgs |-> ${setText(inFlight(position).map(messageOf))}]`;
   };
   const lines = [
