@@ -22,6 +22,7 @@ export {
   type Task,
   type TraceReport,
   violationOf,
+  warningsOf,
 } from './conform/model-report.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
 export { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from './crosscheck/models-node.ts';

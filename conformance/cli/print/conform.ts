@@ -12,6 +12,7 @@ import {
   type Task,
   type TraceReport,
   total,
+  warningsOf,
   wordOf,
 } from '../../workflows/index.ts';
 import { filled, type PageStyle, paragraph, verdictLines } from './layout.ts';
@@ -78,6 +79,7 @@ export function conformText(report: ConformReport, { colors, columns, reading, v
   const full = verbose || report.verdict !== 'identical';
   const parts = [
     ...models.filter((m) => detailsOf(m) !== '').map((m) => `${colors.bold(colors.red(m.name))}\n${detailsOf(m).trimEnd()}`),
+    ...models.flatMap(warningsOf).map((text) => `${colors.bold(colors.yellow('WARNING'))} ${text}`),
     full || models.length <= MAX_MODEL_ROWS ? modelTable(report, colors) : bindingTable(report, colors),
     ...(verbose || (full && task.mode !== 'replay')
       ? [actionTable(report, columns, colors), ...models.map((m) => sequenceTable(m, columns, colors))]

@@ -24,7 +24,10 @@ export interface RaftOptions {
   readonly duplicates?: boolean | undefined;
   /** Set it to false if the node stores nothing. In JavaScript, restarts also need `restart`. */
   readonly restarts?: boolean | undefined;
-  /** Set it to false if your transport awaits each async handler before it starts the next. */
+  /**
+   * Whether an async handler may start before the previous one has finished. Set it to false if your transport awaits each handler.
+   * If it is not set, a violation that needs an overlap is only a warning.
+   */
   readonly overlaps?: boolean | undefined;
   /** The sizes of the clusters. The default is 3, 4 and 5. */
   readonly nodes?: readonly number[] | undefined;
@@ -41,6 +44,8 @@ export interface Kit {
   readonly level: 'safety' | 'steps';
   readonly accept: readonly RaftRule[];
   readonly faults: Faults;
+  /** Set if the binding does not say whether its handlers can overlap. */
+  readonly warnsOfOverlaps?: boolean;
   readonly sizes: readonly number[];
   readonly schedules: readonly Schedule[];
   readonly isChild: boolean;
@@ -68,6 +73,7 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
   const canRestart = isChild || options.restart !== undefined;
   if (options.restarts === true && !canRestart) throw usageError('restarts needs the function `restart` in the binding');
   if (options.duplicates === true && network === 'ordered') throw usageError("duplicates needs network: 'lossy'");
+  const warnsOfOverlaps = options.overlaps === undefined;
   const kit: Kit = {
     level,
     accept,
@@ -77,13 +83,14 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
       restarts: options.restarts ?? canRestart,
       overlaps: options.overlaps ?? true,
     },
+    warnsOfOverlaps,
     sizes: options.nodes ?? SIZES,
     schedules: (options.schedules ?? []).map(parseSchedule),
     isChild,
     start: (root) =>
       isChild
         ? childNodes(new ChildDriver(options.command, { constants: { peers: [] }, actions: [], root, timeout }))
-        : new InProcessNodes(options, timeout),
+        : new InProcessNodes(options, timeout, warnsOfOverlaps),
   };
   const refuse = (): never => {
     throw usageError(`${protocol} is a binding of the Raft kit, which only \`lockstep conform\` and \`expectLockstep\` can run`);

@@ -6,7 +6,7 @@ import { Clients, isRead } from './clients.ts';
 import type { Judge, Observation } from './judge.ts';
 import { type Answer, type Entry, type Feature, type Input, type Nodes, type Output, type View, viewOf } from './nodes.ts';
 import { isStepRule, type RaftRule } from './rules.ts';
-import type { Step } from './schedule.ts';
+import { hasOverlap, type Step } from './schedule.ts';
 
 export interface Faults {
   readonly isOrdered: boolean;
@@ -44,6 +44,9 @@ export interface Event {
   readonly replicated: number;
 }
 
+/** A step's `hold` if it had an effect, and what clients were told. */
+type Performed = Pick<Step, 'hold'> & Pick<Event, 'answers'>;
+
 export interface Setup {
   readonly names: readonly string[];
   readonly nodes: Nodes;
@@ -52,6 +55,8 @@ export interface Setup {
   /** What the nodes have shown that they can do, in any run. */
   readonly features: Set<Feature>;
   readonly isAudited: boolean;
+  /** Whether an error of the binding after an overlap fails only its step, and not the whole check. */
+  readonly excusesOverlaps: boolean;
   /** Whether the run ends when this rule is broken. */
   endsAt(rule: RaftRule): boolean;
   onStep(): void;
@@ -168,7 +173,7 @@ export class Cluster {
     this.setup.onStep();
     const { view: before, settled } = this.node(node);
     const count = this.messages.length;
-    const { hold, answers } = yield* this.perform(step, input);
+    const { hold, answers } = yield* this.attempt(step, input);
     const confirmed = answers.map(({ id }) => id).filter((id) => !isRead(id));
     const { view: after, settled: view, replicated } = this.node(node);
     const isNew = type === 'restart' || view !== settled || confirmed.length > 0;
@@ -215,8 +220,20 @@ export class Cluster {
     return getOrCompute(this.tracked, name, () => new Tracked());
   }
 
-  /** Runs the node's code. @returns the step's `hold` if it had an effect, and what clients were told */
-  private *perform({ node, type, hold }: Step, input: Input): Waiting<Pick<Step, 'hold'> & Pick<Event, 'answers'>> {
+  /** Code that does not expect an overlap may then show a state that the kit cannot read. */
+  private *attempt(step: Step, input: Input): Waiting<Performed> {
+    try {
+      return yield* this.perform(step, input);
+    } catch (error) {
+      if (!(error instanceof TlaError && error.errorClass === 'config')) throw error;
+      if (!this.setup.excusesOverlaps || !hasOverlap(this.events.map((event) => event.step))) throw error;
+      this.failure = { error: error.message };
+      return { hold: step.hold, answers: [] };
+    }
+  }
+
+  /** Runs the node's code. */
+  private *perform({ node, type, hold }: Step, input: Input): Waiting<Performed> {
     const { names, nodes } = this.setup;
     const before = this.view(node);
     const count = this.messages.length;

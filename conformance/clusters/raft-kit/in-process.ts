@@ -40,18 +40,28 @@ function hasDueTimer<N>({ clock }: Life<N>): boolean {
   return [...clock.timers.values()].some((timer) => timer.due <= clock.now + WAIT_MS);
 }
 
+function looksLikeBug(error: unknown): error is Error {
+  const isOfLanguage = [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => error instanceof kind);
+  return isOfLanguage || error instanceof TlaError || (error instanceof Error && error.name === 'AssertionError');
+}
+
 export class InProcessNodes<N, M> implements Nodes {
   readonly refusals: Map<Input['type'], string> = new Map();
+  readonly suspectRefusals: Map<Input['type'], Error> = new Map();
   private readonly adapter: RaftAdapter<N, M>;
   private readonly seconds: number;
   private readonly tracker: Tracker = new Tracker();
   private readonly lives: Map<string, Life<N>> = new Map();
   private readonly supports: Feature[];
+  private readonly excusesOverlaps: boolean;
+  /** The nodes whose teardown may fail, because an overlap that they did not expect may have left work unfinished. */
+  private readonly excused: WeakSet<Life<N>> = new WeakSet();
   private calls = 0;
   /** The pauses of the current step so far, and the number of the pause to hold. */
   private pauses = { reached: 0, held: 0 };
 
-  constructor(adapter: RaftAdapter<N, M>, seconds: number) {
+  constructor(adapter: RaftAdapter<N, M>, seconds: number, excusesOverlaps: boolean) {
+    this.excusesOverlaps = excusesOverlaps;
     this.adapter = adapter;
     this.seconds = seconds;
     this.supports = HOOKS.filter((hook) => adapter[hook]);
@@ -99,6 +109,7 @@ export class InProcessNodes<N, M> implements Nodes {
     try {
       if (life !== undefined && this.adapter.teardown) yield* this.finish(life.work, 'teardown', () => this.adapter.teardown?.(life.node));
     } catch (error) {
+      if (life !== undefined && this.excused.has(life)) return;
       throw new TlaError('config', `The teardown of ${name} fails: ${messageOf(error)}`);
     }
   }
@@ -158,6 +169,7 @@ export class InProcessNodes<N, M> implements Nodes {
       );
     }
     life.overlapping.push(input);
+    if (input.overlaps && this.excusesOverlaps) this.excused.add(life);
     if (input.overlaps) return life;
     for (const next of life.overlapping.splice(0)) {
       // A handler may wait for later messages, so its promise is not awaited.
@@ -171,17 +183,18 @@ export class InProcessNodes<N, M> implements Nodes {
     return life;
   }
 
-  /** Calls a hook that may refuse. The errors of the language itself are bugs, and not refusals. */
+  /** Calls a hook that may refuse. Its promise may reject with any error, because `fetch` reports a network failure as a TypeError. */
   private request({ type }: Input, hook: () => unknown, onResult: (result: unknown) => unknown = () => {}): unknown {
     const onError = (error: unknown): void => {
-      if (error instanceof TypeError || error instanceof ReferenceError || error instanceof TlaError) throw error;
       this.refusals.set(type, messageOf(error));
+      if (looksLikeBug(error) && !this.suspectRefusals.has(type)) this.suspectRefusals.set(type, error);
     };
     try {
       const result = hook();
       // An object may be a promise of another library.
       return typeof result === 'object' ? Promise.resolve(result).then(onResult, onError) : onResult(result);
     } catch (error) {
+      if (error instanceof TypeError || error instanceof ReferenceError || error instanceof TlaError) throw error;
       return onError(error);
     }
   }

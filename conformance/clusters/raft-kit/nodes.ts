@@ -61,6 +61,8 @@ export interface Nodes {
   readonly pending: string | undefined;
   /** The last error with which a node refused each type of input. */
   readonly refusals?: ReadonlyMap<Input['type'], string>;
+  /** For each type of input, the first refusal whose error looks like a bug. */
+  readonly suspectRefusals?: ReadonlyMap<Input['type'], Error>;
   /** The refusal of `Submit`, under its name in release 0.2.1. */
   readonly refusal?: string | undefined;
   /** Replaces the node of this name with a new one. */

@@ -128,6 +128,11 @@ function listText(items: readonly string[]): string {
 }
 
 function failureText({ failure }: Cluster): string {
-  const frames = failure?.cause instanceof Error ? (failure.cause.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : [];
-  return [...`The step fails: ${failure?.error}`.split('\n'), ...frames.slice(0, 4)].map(oneLine).join('\n  ');
+  return errorText(`The step fails: ${failure?.error}`, failure?.cause);
+}
+
+/** A message, followed by the top of an error's stack. */
+export function errorText(message: string, error: unknown): string {
+  const frames = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : [];
+  return [...message.split('\n'), ...frames.slice(0, 4)].map(oneLine).join('\n  ');
 }

@@ -29,6 +29,20 @@ export function namesOf(size: number): readonly string[] {
   return Array.from({ length: size }, (_, i) => `n${i + 1}`);
 }
 
+export function hasOverlap(steps: readonly Step[]): boolean {
+  return steps.some(({ hold }) => hold === 'overlap');
+}
+
+/** The same schedule, with one handler after the other. A delivery that a restart prevented from starting becomes a lost message. */
+export function withoutOverlaps(schedule: Schedule): Schedule {
+  const steps = schedule.steps.flatMap((step, at, all) => {
+    if (step.hold !== 'overlap') return [step];
+    const next = all.slice(at).find(({ node, hold }) => node === step.node && hold !== 'overlap');
+    return next?.type === 'restart' ? [] : [{ ...step, hold: undefined }];
+  });
+  return { ...schedule, steps };
+}
+
 export function stepText(step: Step): string {
   const { type, node, hold } = step;
   const nodes = type === 'deliver' ? `${step.from}>${node} ${step.number}` : 'other' in step ? `${node} ${step.other}` : node;

@@ -14,7 +14,7 @@ import { Judge } from './judge.ts';
 import { Leads } from './leads.ts';
 import type { Feature, Nodes } from './nodes.ts';
 import { isLiveness, isStepRule, type RaftRule } from './rules.ts';
-import { namesOf, type Schedule, type Step } from './schedule.ts';
+import { hasOverlap, namesOf, type Schedule, type Step, withoutOverlaps } from './schedule.ts';
 import { eventsUpTo, shrink } from './shrink.ts';
 
 export interface Budget {
@@ -63,6 +63,8 @@ function minority({ setup: { names }, events }: Cluster, random: Random): readon
 
 export class Search {
   readonly found: Map<RaftRule, Found> = new Map();
+  /** The violations that were seen only with overlaps, if the binding does not say whether its handlers can overlap. */
+  readonly foundWithOverlaps: Map<RaftRule, Found> = new Map();
   /** How often each kind of step and each milestone occurred. */
   readonly counts: Map<string, number> = new Map();
   readonly features: Set<Feature> = new Set();
@@ -75,12 +77,15 @@ export class Search {
   isDeterministic = true;
   /** Whether any log has shown a submitted command. */
   showsCommands = false;
+  hasOverlapped = false;
   private readonly kit: Kit;
   private readonly nodes: Nodes;
   private readonly budget: Budget;
   private readonly onStep: () => void;
   private readonly judges: Map<number, Judge> = new Map();
   private lastFinding = Number.POSITIVE_INFINITY;
+  /** How the current part of the search treats overlaps. */
+  private overlaps: 'as bound' | 'none' | 'excused' = 'as bound';
 
   /** @param onStep may throw to interrupt the search */
   constructor(kit: Kit, nodes: Nodes, budget: Budget, onStep: () => void) {
@@ -91,13 +96,26 @@ export class Search {
   }
 
   *run(): Waiting<void> {
-    const { kit, budget } = this;
+    const { kit } = this;
+    // An overlap in a saved schedule is never excused, because the user has asked for it.
     for (const schedule of kit.schedules) {
       // A saved schedule runs to its end, because it may break another rule before the one that it was saved for.
       const run = yield* this.replay(schedule, true, 'NoExceptions');
       if (!run.isOver) this.skipped += sizeOf(schedule.steps) - sizeOf(run.events.slice(0, run.healedAt).map(({ step }) => step));
       yield* this.record(run);
     }
+    // Overlaps may end most runs early, so the runs that decide the verdict get the whole budget without them.
+    if (kit.warnsOfOverlaps) this.overlaps = 'none';
+    yield* this.generate();
+    if (!kit.warnsOfOverlaps || this.found.size > 0 || !this.features.has('overlap') || this.budget.walks === 0) return;
+    this.overlaps = 'excused';
+    // The known features steer the plans. Without them, this search repeats the search of `overlaps: true`.
+    this.features.clear();
+    yield* this.generate();
+  }
+
+  private *generate(): Waiting<void> {
+    const { kit, budget } = this;
     const leads = new Leads(2 * budget.depth);
     for (let n = 0; n < budget.walks && this.runs < this.lastFinding + RUNS_AFTER_FINDING; n++) {
       const random = Random.forRun(budget.seed, n);
@@ -117,7 +135,7 @@ export class Search {
 
   /** Whether no run has broken a rule yet. A run without progress is too long to try again and again. */
   private isOpen(rule: RaftRule): boolean {
-    return !this.found.has(rule) && !this.counts.has(`accepted ${rule}`);
+    return !this.found.has(rule) && !this.foundWithOverlaps.has(rule) && !this.counts.has(`accepted ${rule}`);
   }
 
   private isReported(rule: RaftRule): boolean {
@@ -131,7 +149,9 @@ export class Search {
     if ((judges.get(size)?.observed ?? 0) > OBSERVATIONS_PER_JUDGE) judges.delete(size);
     const judge = getOrCompute(judges, size, () => new Judge(names, this.budget.audit));
     const endsAt = (rule: RaftRule): boolean => (goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal);
-    const run = new Cluster({ names, nodes, judge, features, faults: this.kit.faults, isAudited, endsAt, onStep });
+    const faults = this.overlaps === 'none' ? { ...this.kit.faults, overlaps: false } : this.kit.faults;
+    const excusesOverlaps = this.overlaps === 'excused';
+    const run = new Cluster({ names, nodes, judge, features, faults, isAudited, excusesOverlaps, endsAt, onStep });
     yield* run.start();
     for (const step of steps) yield* run.take(step);
     if (down !== undefined) yield* heal(run, down);
@@ -151,13 +171,36 @@ export class Search {
       if (this.kit.accept.includes(rule)) this.count(`accepted ${rule}`);
       else if (!this.isReported(rule)) this.count(`unreported ${rule}`);
       if (!this.isReported(rule) || this.found.has(rule)) continue;
-      // An interruption while shrinking must not lose the finding.
-      this.found.set(rule, { run, isRepeatable: true });
-      this.lastFinding = this.runs;
-      // Each repetition of a stuck step would take another time limit.
-      if (run.failure !== undefined && / within [\d.]+ s/.test(run.failure.error)) this.lastFinding = Number.NEGATIVE_INFINITY;
-      else this.found.set(rule, yield* this.shortened(run, rule));
+      if (this.overlaps === 'excused' && hasOverlap(scheduleOf(run, rule).steps)) yield* this.excuse(run, rule);
+      else yield* this.keep(this.found, run, rule);
     }
+  }
+
+  /** Keeps a violation as a warning, unless it also occurs without the overlaps. Every run is tried, because two bugs may break one rule. */
+  private *excuse(run: Cluster, rule: RaftRule): Waiting<void> {
+    const { found, foundWithOverlaps } = this;
+    yield* this.recordWithoutOverlaps(run, rule);
+    if (!found.has(rule) && !foundWithOverlaps.has(rule)) {
+      const short = yield* this.keep(foundWithOverlaps, run, rule);
+      if (!hasOverlap(scheduleOf(short.run, rule).steps)) found.set(rule, short);
+      else if (short.run !== run) yield* this.recordWithoutOverlaps(short.run, rule);
+    }
+  }
+
+  private *recordWithoutOverlaps(run: Cluster, rule: RaftRule): Waiting<void> {
+    yield* this.record(yield* this.replay(withoutOverlaps(scheduleOf(run, rule)), false));
+  }
+
+  private *keep(findings: Map<RaftRule, Found>, run: Cluster, rule: RaftRule): Waiting<Found> {
+    const whole = { run, isRepeatable: true };
+    // An interruption while shrinking must not lose the finding.
+    findings.set(rule, whole);
+    // Each repetition of a stuck step would take another time limit.
+    const isStuck = run.failure !== undefined && / within [\d.]+ s/.test(run.failure.error);
+    this.lastFinding = isStuck ? Number.NEGATIVE_INFINITY : this.runs;
+    const short = isStuck ? whole : yield* this.shortened(run, rule);
+    findings.set(rule, short);
+    return short;
   }
 
   private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
@@ -183,6 +226,7 @@ export class Search {
       if (after.snapshotIndex > before.snapshotIndex) this.count('snapshots');
       if (after.state === 'Leader' && after.members[0].length !== before.members[0].length) this.count('changes of members');
       this.count(step.type);
+      this.hasOverlapped ||= step.hold === 'overlap';
       if (after !== before) this.changes += 1;
       if (after.state === 'Leader' && before.state !== 'Leader') this.count('elections won');
       this.showsCommands ||= after.log.some(({ value }) => commands.includes(value));

@@ -65,16 +65,19 @@ const KIT_COUNTS: Readonly<Record<string, string>> = {
   'changes of members': 'membership change',
 };
 
-function kitText({ name, bounds, result: { actions, transitions } }: ModelReport, { level, limits }: KitReport): string {
+function kitText({ name, bounds, result: { actions, transitions } }: ModelReport, kit: KitReport): string {
+  const { level, limits, warnings, assumption } = kit;
+  const assuming = assumption === undefined ? '' : `, assuming that ${assumption}`;
   const count = (action: string, noun: string): string => counted(actions.get(action) ?? 0, noun);
   const broken = (prefix: string): string =>
     [...actions.keys()].flatMap((action) => (action.startsWith(prefix) ? [`${action} in ${count(action, 'schedule')}`] : [])).join(', ');
   const [exceptions, unreported] = [broken('accepted '), broken('unreported ').replaceAll('unreported ', '')];
   const also = Object.entries(KIT_COUNTS).flatMap(([action, noun]) => (actions.has(action) ? [count(action, noun)] : []));
   return [
-    `Tested, not proved, for ${name}: no violation of Figure 3${level === 'steps' ? ' or of the rules for steps' : ''}`,
+    `Tested, not proved, for ${name}${assuming}: no violation of Figure 3${level === 'steps' ? ' or of the rules for steps' : ''}`,
     `in ${count('schedules', 'schedule')} with ${counted(transitions, 'step')}, ${count('elections won', 'elected leader')}`,
     `and ${count('commands committed', 'committed command')}${exceptions && `, except: ${exceptions}`}.`,
+    ...warnings.map(({ message }) => `Warning: ${message}.`),
     ...(also.length === 0 ? [] : [`The schedules had ${also.join(', ')}.`]),
     ...(level === 'steps' && actions.has('schedules with races')
       ? ['The rules for steps were checked only up to the first race of a schedule.']

@@ -23,6 +23,7 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   const bindings = [...new Set(report.models.map((m) => m.binding))];
   const findings = [
     ...report.models.map(modelFinding),
+    ...report.models.flatMap(warningFindings),
     ...unreadFindings(report),
     ...bindings.flatMap((binding) => actionFindings(report, binding)),
     ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
@@ -65,6 +66,17 @@ function modelFinding(model: ModelReport): Finding {
   const message = divergence?.message ?? result.message ?? 'specification and code differ';
   const more = divergence && { places: placesOf(divergence, whole), trace: stepsOf(divergence, whole[0]), explorer: divergence.explorer };
   return problemFinding(of, 'failed', { rule: 'divergence', message, details, ...more });
+}
+
+function warningFindings(model: ModelReport): readonly Finding[] {
+  return (model.kit?.warnings ?? []).map(({ message, details, finding }, i) =>
+    problemFinding({ suite: model.binding, name: `${model.name}, warning ${i + 1}`, seconds: 0 }, 'noted', {
+      rule: 'safety',
+      message,
+      details,
+      places: finding === undefined ? specOf(model) : [parsePlace(finding.source)],
+    }),
+  );
 }
 
 function unreadFindings({ task }: ConformReport): readonly Finding[] {

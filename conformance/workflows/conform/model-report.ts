@@ -1,7 +1,7 @@
 /** The tasks and results of `lockstep conform`. All of them are plain data, because they pass between threads. */
 
 import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/index.ts';
-import type { Kit, RaftFinding } from '../../clusters/index.ts';
+import type { Kit, RaftFinding, RaftWarning } from '../../clusters/index.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
 import type { Changes, DivergenceDocument, Guard, LockstepResult, Relation, SpaceTime, TraceResult } from '../../runner/index.ts';
 import type { ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
@@ -110,6 +110,14 @@ export interface KitReport {
   readonly seed: number;
   readonly findings: readonly RaftFinding[];
   readonly limits: readonly string[];
+  readonly warnings: readonly RaftWarning[];
+  /** Set if the code violates a rule without this assumption. */
+  readonly assumption?: string | undefined;
+}
+
+/** The text of each warning of the Raft kit. */
+export function warningsOf({ name, kit }: ModelReport): readonly string[] {
+  return (kit?.warnings ?? []).map(({ message, details }) => `${name}: ${message}.\n${details}`);
 }
 
 /** The result for one trace. */
@@ -201,7 +209,7 @@ function worstOf(reports: readonly ModelReport[]): ModelReport | undefined {
 function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelReport {
   const [first] = reports;
   if (reports.length === 1) return first;
-  const worst = worstOf(reports) ?? first;
+  const worst = worstOf(reports) ?? reports.find((r) => r.kit?.assumption !== undefined) ?? first;
   const results = reports.map((r) => r.result);
   const coverage = results.flatMap((r) => (r.coverage === undefined ? [] : [r.coverage]));
   const actions = new Map<string, number>();
@@ -234,5 +242,18 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     ...(sharedSteps.length === 0 ? {} : { sharedSteps }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };
-  return { ...worst, cached: reports.find((r) => r.cached)?.cached, result, traces: reports.flatMap((r) => r.traces) };
+  const kits = reports.flatMap((r) => r.kit ?? []);
+  const kit = worst.kit && mergeKits(worst.kit, kits);
+  return { ...worst, ...(kit && { kit }), cached: reports.find((r) => r.cached)?.cached, result, traces: reports.flatMap((r) => r.traces) };
+}
+
+/** A warning or a limit may occur in only one shard. */
+function mergeKits(worst: KitReport, kits: readonly KitReport[]): KitReport {
+  const warnings = kits.flatMap((kit) => kit.warnings);
+  return {
+    ...worst,
+    limits: [...new Set(kits.flatMap((kit) => kit.limits))],
+    warnings: [...groupBy(warnings, ({ message }) => message).values()].map(([first]) => first),
+    assumption: kits.find((kit) => kit.assumption !== undefined)?.assumption,
+  };
 }

@@ -6,8 +6,10 @@ import {
   isLiveness,
   isStepRule,
   type Kit,
+  overlapWarnings,
   type RaftNodes,
   RaftSearch,
+  refusalWarnings,
 } from '../../clusters/index.ts';
 import { finished, type LockstepProgress, stoppedResult } from '../../runner/index.ts';
 import type { Selected } from '../../runner/index-node.ts';
@@ -30,8 +32,8 @@ export async function runKit(
     ...emptyReport(name, INTERRUPTED),
     binding: binding.protocol,
     spec: binding.spec,
-    bounds: boundsOf(kit, new Set()),
-    kit: { level: kit.level, seed: task.seed, findings: [], limits: [] },
+    bounds: boundsOf(kit, new Set(), false),
+    kit: { level: kit.level, seed: task.seed, findings: [], limits: [], warnings: [] },
   };
   const progress = (): LockstepProgress => ({
     states: search.changes,
@@ -70,10 +72,12 @@ export async function runKit(
     ? ["If a difference is harmless in your design, add its name to the binding's `accept`."]
     : [];
   const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
+  const ofOverlaps = overlapWarnings(search, kit.isChild, cwd);
+  const assumption = ofOverlaps.length === 0 ? undefined : 'handlers never overlap';
   return {
     ...base,
-    bounds: boundsOf(kit, search.features),
-    kit: { ...base.kit, findings, limits },
+    bounds: boundsOf(kit, search.features, search.hasOverlapped && assumption === undefined),
+    kit: { ...base.kit, findings, limits, warnings: [...ofOverlaps, ...refusalWarnings(nodes)], assumption },
     details: [...texts, ...advice, ...notes].join('\n\n'),
     result: {
       ...stoppedResult('', progress()),
@@ -130,12 +134,16 @@ function limitsOf({ skipped, isDeterministic, counts }: RaftSearch, { pending }:
   ];
 }
 
-function boundsOf({ sizes, faults: { isOrdered, duplicates, restarts, overlaps } }: Kit, features: RaftSearch['features']): string {
+function boundsOf(
+  { sizes, faults: { isOrdered, duplicates, restarts } }: Kit,
+  features: RaftSearch['features'],
+  overlaps: boolean,
+): string {
   const faults = ['lost', 'delayed', ...(isOrdered ? [] : ['reordered']), ...(duplicates ? ['duplicated'] : [])];
   const nodes = [...new Set(sizes)].sort().join(', ');
   const parts = [
     restarts ? `restarts between steps${features.has('pause') ? ' and in pauses' : ''}` : 'no restarts',
-    ...(overlaps && features.has('overlap') ? ['overlapping handlers'] : []),
+    ...(overlaps ? ['overlapping handlers'] : []),
   ];
   return `Bounds: ${nodes} nodes; ${faults.join(', ')} messages; ${parts.join('; ')}.`;
 }

@@ -12,7 +12,7 @@ import { anySeed, DEPTH, sumOf } from '../../support/index.ts';
 import { claim } from '../conform/claim.ts';
 import { conformReport } from '../conform/findings.ts';
 import { compare } from '../conform/job.ts';
-import { type ConformReport, type ModelReport, neverTaken, overallVerdict, type Search } from '../conform/model-report.ts';
+import { type ConformReport, type ModelReport, neverTaken, overallVerdict, type Search, warningsOf } from '../conform/model-report.ts';
 import { catalogueOf } from './replay.ts';
 
 export { type LeftOut, readTraces, type TraceInFile } from '../../engines/index-node.ts';
@@ -86,9 +86,10 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     command: '',
   };
   const problem = problemText(report);
-  if (problem !== undefined) throw new Error([problem, ...[...warnings].map((text) => `Warning: ${text}`)].join('\n\n'));
-  // Few tests read the claim, and a saved schedule must not stop applying in silence.
-  for (const limit of models.flatMap(({ kit }) => kit?.limits ?? [])) process.emitWarning(limit, 'Lockstep');
+  const ofKit = models.flatMap(warningsOf);
+  if (problem !== undefined) throw new Error([problem, ...[...warnings, ...ofKit].map((text) => `Warning: ${text}`)].join('\n\n'));
+  // Few tests read the claim, so a possible bug or a saved schedule that no longer applies would go unnoticed.
+  for (const text of [...ofKit, ...models.flatMap(({ kit }) => kit?.limits ?? [])]) process.emitWarning(text, 'Lockstep');
   return {
     states: sumOf(models, (m) => m.result.states),
     transitions: sumOf(models, (m) => m.result.transitions),
@@ -105,7 +106,7 @@ function taskOf({ walks, maxStates, depth = DEPTH, seed = anySeed() }: ExpectOpt
 function problemText(report: ConformReport): string | undefined {
   const { task, verdict } = report;
   // A divergence ends the search early, so missing coverage is not reported with it.
-  const problems = problemsOf(conformReport(report, verdict !== 'divergent'));
+  const problems = problemsOf(conformReport(report, verdict !== 'divergent')).filter(({ isNoted }) => !isNoted);
   if (problems.length === 0) return undefined;
   const texts = problems.map(({ names, problem: { rule, message, details } }) => {
     // The report of a divergence or a violation begins with its message.

@@ -27,7 +27,8 @@ export function fullAdapter(edits: Edits = {}) {
   } satisfies RaftAdapter<Raft, Message>;
 }
 
-export const fullBinding = (edits: Edits, options: FullOptions = {}) => raftBinding<Raft, Message>({ ...fullAdapter(edits), ...options });
+export const fullBinding = (edits: Edits, options: FullOptions = {}) =>
+  raftBinding<Raft, Message>({ ...fullAdapter(edits), overlaps: true, ...options });
 
 const sendsEarly = (type: string): Edits => ({
   'this.effects.push(() => this.world.send': `if (body.type === '${type}') this.world.send(to, message); else this.effects.push(() => this.world.send`,

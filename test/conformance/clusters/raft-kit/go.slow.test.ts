@@ -12,7 +12,9 @@ const ELECTION = 'nodes 3; timer n1; deliver n1>n2 1; deliver n2>n1 1';
 beforeEach((ctx) => realToolchain(ctx, 'go'));
 
 const lab = (bugs: readonly string[], runs: number, schedules: readonly string[]) =>
-  reportOf(raftBinding({ command: ['go', '-C', FOLDER, 'run', './lab', ...bugs], level: 'steps', timeout: 120, runs, schedules }));
+  reportOf(
+    raftBinding({ command: ['go', '-C', FOLDER, 'run', './lab', ...bugs], level: 'steps', timeout: 120, overlaps: true, runs, schedules }),
+  );
 
 const BUGS = [
   [

@@ -215,7 +215,7 @@ function search(edits: Edits, options: RaftOptions) {
     expect(text.split(old)).toHaveLength(2);
     text = text.replace(old, now);
   }
-  return reportOf(raftBinding({ command: ['python3', script(text)], level: 'steps', nodes: [3], ...options }));
+  return reportOf(raftBinding({ command: ['python3', script(text)], level: 'steps', nodes: [3], overlaps: true, ...options }));
 }
 
 it('a correct asyncio Raft passes, with the same steps each time', async () => {
@@ -230,6 +230,20 @@ const VOTE_RACE = {
   'async with self.lock:  # one request at a time': 'if True:',
   'self.vote = sender': 'await self.world.pause(); self.vote = sender',
 };
+
+it('an exception that needs an overlap is a warning unless the binding sets `overlaps`', async () => {
+  const lock = 'async with self.lock:  # one request at a time';
+  const edits = {
+    [lock]: `assert not self.lock.locked()\n        ${lock}\n            await asyncio.sleep(0)`,
+    'await self.world.disk.sync()': 'pass',
+  };
+  const options = { runs: 12, restarts: false };
+  expect(await search(edits, { ...options, overlaps: undefined })).toMatchObject({
+    rules: [],
+    warnings: [{ finding: { rule: 'NoExceptions' } }],
+  });
+  expect((await search(edits, options)).rules).toEqual(['NoExceptions']);
+});
 
 it.for<[string, Edits, string, string]>([
   [

@@ -33,6 +33,7 @@ it.for(LANGUAGES)(
     ctx.onTestFinished(() => folder.remove());
     expect(await folder.run(['init', '--raft', '--language', language])).toMatchObject({ code: 0, err: '' });
     const options = JSON.parse(folder.read('binding.json'));
+    expect(options.overlaps).toBe(true);
 
     folder.write({ 'binding.json': JSON.stringify({ ...options, level: 'steps', runs: 3, schedules: [FIGURE_8] }) });
     expect(await folder.run(['conform', '--workers', '1'])).toMatchObject({ code: 0, out: expect.stringContaining('in 4 schedules') });
@@ -51,5 +52,6 @@ it('a new Raft project is in TypeScript by default, and loses a committed entry 
   mkdirSync(join(folder.path, 'node_modules'));
   symlinkSync(packageRoot(), join(folder.path, 'node_modules/lockstep-consensus'), 'junction');
   const { binding } = await import(join(folder.path, 'binding.ts'));
+  expect(binding.kit).toMatchObject({ faults: { overlaps: true }, warnsOfOverlaps: false });
   await expect(expectLockstep(binding, { schedule: FIGURE_8 })).rejects.toThrow('LeaderCompleteness is violated');
 });

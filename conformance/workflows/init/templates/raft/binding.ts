@@ -7,4 +7,5 @@ export const binding = raftBinding<Raft, Message>({
   deliver: (node, message, from) => node.receive(from, message),
   submit: (node, command) => node.submit(command),
   read: ({ disk, role, commitIndex, applied }) => ({ term: disk.term, role, log: disk.log, commitIndex, applied }),
+  overlaps: true, // false if your transport awaits each async handler before it starts the next
 });

@@ -1,0 +1,37 @@
+/** Explains the results that may be bugs, but do not fail the check. */
+import { oneLine, truncate } from '../../support/index.ts';
+import type { Nodes } from './nodes.ts';
+import { errorText, findingOf, findingText, type RaftFinding } from './report.ts';
+import { explorerLink } from './run-module.ts';
+import type { Search } from './search.ts';
+
+/** A warning, as `--json` prints it. */
+export interface RaftWarning {
+  readonly message: string;
+  readonly details: string;
+  /** Set for a violation that needs an overlap. */
+  readonly finding?: RaftFinding;
+}
+
+const ADVICE =
+  'If your transport can start a handler before the previous one has finished, this is a bug: set `overlaps: true` in the binding, and it fails the check. Otherwise set `overlaps: false`.';
+
+export function overlapWarnings({ found, foundWithOverlaps }: Search, isChild: boolean, cwd: string): readonly RaftWarning[] {
+  return [...foundWithOverlaps]
+    .filter(([rule]) => !found.has(rule))
+    .map(([rule, one]) => {
+      const finding = findingOf(rule, one, explorerLink(one.run, rule, cwd));
+      const details = `${ADVICE}\n\n${findingText(finding, one.run, isChild)}`;
+      return { message: `the code violates ${rule} if handlers overlap`, details, finding };
+    });
+}
+
+export function refusalWarnings({ suspectRefusals }: Nodes): readonly RaftWarning[] {
+  return [...(suspectRefusals ?? [])].map(([type, error]) => {
+    const text = `${error.name}: ${error.message}`;
+    return {
+      message: `\`${type.toLowerCase()}\` refused a request with an error that looks like a bug (${oneLine(truncate(text, 200))})`,
+      details: `${errorText(text, error)}\nIf the refusal is intended, use a plain Error.`,
+    };
+  });
+}
