@@ -6,7 +6,7 @@ import { withSchedule } from '../../../../conformance/clusters/index.ts';
 import { parseSchedule, scheduleText, withoutOverlaps } from '../../../../conformance/clusters/raft-kit/schedule.ts';
 import { packageRoot } from '../../../../conformance/runner/index-node.ts';
 import { byModel } from '../../../../conformance/workflows/conform/model-report.ts';
-import type { Raft } from '../../../../conformance/workflows/init/templates/raft/src/raft.ts';
+import type { Message, Raft } from '../../../../conformance/workflows/init/templates/raft/src/raft.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder } from '../../cli/support.ts';
 import { type fullAdapter, fullBinding } from './full-planted.ts';
@@ -17,18 +17,20 @@ const fail = (): never => {
   throw new Error('the handler is busy');
 };
 
-/** A Raft whose async handler calls `onOverlap` if the node's previous handler has not finished. */
-function serial(onOverlap: (node: Raft) => void, options: Options = {}, edits: Edits = {}) {
+/** An async handler that calls `onOverlap` if the node's previous handler has not finished. */
+function serially(onOverlap: (node: Raft) => void) {
   const busy = new Set<Raft>();
-  const deliver: Options['deliver'] = async (node, message, from) => {
+  return async (node: Raft, message: Message, from: string) => {
     if (busy.has(node)) onOverlap(node);
     busy.add(node);
     await Promise.resolve();
     busy.delete(node);
     node.receive(from, message);
   };
-  return bindingOf(edits, { ...SMALL, deliver, ...options });
 }
+
+const serial = (onOverlap: (node: Raft) => void, options: Options = {}, edits: Edits = {}) =>
+  bindingOf(edits, { ...SMALL, deliver: serially(onOverlap), ...options });
 
 function emittedWarnings(): () => string {
   const spy = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
@@ -120,23 +122,27 @@ describe('without `overlaps`', () => {
   });
 
   it('a bug that needs no overlap fails if it first shows after an overlap, and after a warning for the same rule', async () => {
-    // Overlaps throw at a candidate. The other bug is planted at that moment, and throws only after an overlap until it has been seen.
-    let stage: 'clean' | 'hidden' | 'seen' = 'clean';
-    const overlapped = new Set<Raft>();
+    // The bug depends on the exact messages of the first leader that gets an overlap, so no other schedule finds it.
+    const [overlapped, heard] = [new Set<Raft>(), new Map<Raft, readonly string[]>()];
+    let hasWarned = false;
+    let trigger: string | undefined;
     const onOverlap = (node: Raft): void => {
       overlapped.add(node);
-      if (node.role === 'leader') return;
-      if (stage === 'clean') stage = 'hidden';
+      if (hasWarned && node.role === 'leader') return;
+      hasWarned = true;
       fail();
     };
-    const read: Options['read'] = (node) => {
-      if (node.role !== 'leader' || !(stage === 'seen' || (stage === 'hidden' && overlapped.has(node)))) return stateOf(node);
-      stage = 'seen';
-      throw new Error('a leader cannot be read');
+    const handler = serially(onOverlap);
+    const deliver: Options['deliver'] = async (node, message, from) => {
+      await handler(node, message, from);
+      const all = [...(heard.get(node) ?? []), JSON.stringify([from, message])];
+      heard.set(node, all);
+      if (overlapped.has(node) && all.length > 8) trigger ??= all.join();
+      if (all.join() === trigger) throw new Error('a rare bug');
     };
-    const { findings, details, warnings } = await reportOf(serial(onOverlap, { read, runs: 60 }));
+    const { findings, details, warnings } = await reportOf(bindingOf({}, { ...SMALL, deliver, runs: 40 }));
     expect(findings).toMatchObject([{ rule: 'NoExceptions', schedule: expect.not.stringContaining('overlap') }]);
-    expect([details, warnings]).toEqual([expect.stringContaining('a leader cannot be read'), []]);
+    expect([details, warnings]).toEqual([expect.stringContaining('a rare bug'), []]);
   });
 });
 
