@@ -6,6 +6,7 @@ import { ensure } from './checks/findings.ts';
 import type { Subject } from './checks/replay.ts';
 import { allMembers, anyOf, type Cluster } from './cluster.ts';
 import { type Own, tuningOf } from './mix.ts';
+import { SERVER_FEATURES, type ServerFeature } from './pairs.ts';
 
 /** The program and the settings that each server starts with. An operator changes them one server at a time. */
 
@@ -24,11 +25,18 @@ const SLOW = { steps: 500, time: 10 } as const;
 /** The operator waits this long after the faults before helping a blocked recovery, and keeps the blocking server away for as long again. */
 const UNBLOCK_MS = 15_000;
 
+const IS_ON: Readonly<Record<ServerFeature, (settings: Own) => boolean>> = {
+  leases: ({ leaseReads }) => leaseReads === true,
+  pipelining: ({ pipeline }) => pipeline > 1,
+};
+
 export class Deployment {
   private readonly cluster: Cluster;
   private readonly subject: Subject<unknown, unknown, unknown>;
   private readonly random: Random;
   private readonly servers: Map<string, Installed> = new Map();
+  /** The settings that the running servers started with. */
+  private readonly running: Map<string, Own> = new Map();
   /** The version that is being rolled out, the highest one that a server has enabled, and the highest one that all voters have had. */
   private target: number;
   private enabled: number;
@@ -63,6 +71,20 @@ export class Deployment {
     };
     const soon: World['soon'] = (f) => (this.isOver || busyUntil <= world.now() ? world.soon(f) : world.after(busyUntil - world.now(), f));
     return { app: { ...app, executeInSteps: slowly }, world: { ...world, soon } };
+  }
+
+  /** Counts the features of a server that starts. */
+  started(name: string): void {
+    const { settings } = this.of(name);
+    this.running.set(name, settings);
+    for (const feature of SERVER_FEATURES) {
+      const isOn = IS_ON[feature];
+      if (isOn(settings)) this.cluster.overlaps.last([feature], () => ![...this.running.values()].some(isOn));
+    }
+  }
+
+  ended(name: string): void {
+    this.running.delete(name);
   }
 
   /** Restarts a server with other settings. */

@@ -1,8 +1,8 @@
-import { FAULT_KINDS } from '../../../src/node/server/simulation/faults.ts';
+import { FAULT_KINDS, isFault } from '../../../src/node/server/simulation/faults.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { type Found, SITUATIONS } from './checks/findings.ts';
 import { requiredPairs } from './pairs.ts';
-import { type Counts, type RunReport, totalCounts } from './run.ts';
+import { type Counts, type RunReport, totalCounts, totalsByKey } from './run.ts';
 
 /** The totals of many runs of one protocol, as plain data. */
 export interface Tally extends Counts {
@@ -43,7 +43,7 @@ export function emptyTally(protocol: ProtocolName): Tally {
 /** Returns the tally of one run. @param explained the number of validated actions, or undefined if the logs were not validated */
 export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: number): Tally {
   const { seed, steps, elections, answered, violation } = report;
-  const isIdle = violation === undefined && (elections === 0 || answered === 0 || report.faults.size === 0);
+  const isIdle = violation === undefined && (elections === 0 || answered === 0 || ![...report.faults.keys()].some(isFault));
   return {
     protocol,
     seeds: 1,
@@ -65,7 +65,7 @@ function sorted(a: readonly number[], b: readonly number[]): readonly number[] {
 }
 
 function summed(a: Tally['faults'], b: Tally['faults']): Tally['faults'] {
-  return Object.fromEntries(Object.keys({ ...a, ...b }).map((name) => [name, (a[name] ?? 0) + (b[name] ?? 0)]));
+  return Object.fromEntries(totalsByKey([...Object.entries(a), ...Object.entries(b)]));
 }
 
 /** The situations that never occurred. */

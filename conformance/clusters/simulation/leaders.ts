@@ -108,7 +108,9 @@ export class LeaderFaults {
     const others = voters.filter((name) => name !== leader);
     const j = cluster.watch.leadersOf(group).findLast((name) => others.includes(name) && random.chance(0.8)) ?? anyOf(others, random);
     if (j === undefined) return;
-    cluster.happened('re-elect', `${leader} is asked to hand over to ${j}`, hasHandedOver(cluster));
-    askLeaders(cluster, group, { type: 'TransferLeadership', j });
+    cluster.say(`${leader} is asked to hand over to ${j}`);
+    askLeaders(cluster, group, { type: 'TransferLeadership', j }, (name) =>
+      cluster.happened('re-elect', `${name} begins to hand over to ${j}`, hasHandedOver(cluster)),
+    );
   }
 }

@@ -145,8 +145,13 @@ export class Members implements Workload {
       let isOver = false;
       this.cluster.happened('export', `${name} exports its state`, () => isOver);
       await this.read(member, async (stateText, { ticket }) => {
-        await member.exportSnapshot(String(ticket));
-        return stateText(load(this.files.get(String(ticket)) ?? []).state);
+        const path = String(ticket);
+        try {
+          await member.exportSnapshot(path);
+          return stateText(load(this.files.get(path) ?? []).state);
+        } finally {
+          this.files.delete(path);
+        }
       });
       isOver = true;
     });

@@ -1,5 +1,12 @@
 import type { Settings } from '../../../src/node/server/contract/server.ts';
-import { type FaultKind, OPERATIONS, type Operation, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
+import {
+  type FaultKind,
+  isSuddenFault,
+  OPERATIONS,
+  type Operation,
+  type Plan,
+  planOf,
+} from '../../../src/node/server/simulation/faults.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
 import { SAMPLE_MACHINES, type UserMachine } from './user-machine.ts';
 
@@ -45,6 +52,11 @@ export interface Mix {
   readonly messages: { readonly hold: number; readonly replay: number };
   /** `tenure` is the longest time that a leader is left alone, in milliseconds. */
   readonly leaders: { readonly kinds: readonly ('depose' | 're-elect')[]; readonly tenure: number };
+}
+
+/** Whether a fault can begin while the steps run. A blackout does not count, because it follows the last step. */
+export function hasSuddenFaults({ plan, hasOldFolders, messages, leaders }: Mix): boolean {
+  return plan.kinds.some(isSuddenFault) || hasOldFolders || messages.hold > 0 || messages.replay > 0 || leaders.kinds.length > 0;
 }
 
 /** Many of the limits are small, so that runs reach them often. */

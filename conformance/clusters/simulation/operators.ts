@@ -19,8 +19,8 @@ export function hasHandedOver({ machines, watch }: Cluster): () => boolean {
   return () => watch.elections > elections || isLate();
 }
 
-/** Asks every server that considers itself the leader for a change. */
-export function askLeaders(cluster: Cluster, group: number, change: ClusterChange): void {
+/** Asks every server that considers itself the leader for a change. @param onTaken called for each server that does not refuse */
+export function askLeaders(cluster: Cluster, group: number, change: ClusterChange, onTaken?: (leader: string) => void): void {
   const { machines, say, overlaps } = cluster;
   for (const { name } of leadersOf(machines, group))
     machines.tell(name, ({ server }) =>
@@ -28,6 +28,7 @@ export function askLeaders(cluster: Cluster, group: number, change: ClusterChang
         if (refusal !== undefined) return;
         if (change.type === 'TransferLeadership') overlaps.begin('handover', hasHandedOver(cluster));
         say(`${name} takes the change ${change.type} ${'voters' in change ? change.voters.join(', ') : change.j}`);
+        onTaken?.(name);
       }),
     );
 }

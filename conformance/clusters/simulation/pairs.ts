@@ -1,26 +1,21 @@
 import { FAULT_KINDS, type FaultKind } from '../../../src/node/server/simulation/faults.ts';
 import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
+import { once } from '../../support/index.ts';
 
 /** Counts which features, operations and faults were under way at the same moment, because most bugs need two of them. */
 
 /** These last for a whole run. */
-export const FEATURES = [
-  'library',
-  'store',
-  'expiry',
-  'leases',
-  'pipelining',
-  'whole-snapshots',
-  'sync-preferences',
-  'restored-cluster',
-] as const;
+export const FEATURES = ['library', 'store', 'expiry', 'whole-snapshots', 'sync-preferences', 'restored-cluster'] as const;
+/** These are settings of single servers, which an operator changes. Each lasts while a running server has it. */
+export const SERVER_FEATURES = ['leases', 'pipelining'] as const;
 /** These are observed on the servers. The operator's other actions are among the `FAULT_KINDS`, so that `--without` can leave them out. */
 const OBSERVED = ['election', 'handover', 'add', 'add-again', 'remove', 'replace', 'snapshot', 'install-snapshot', 'migration'] as const;
 
 export type Feature = (typeof FEATURES)[number];
-export type Activity = ProtocolName | Feature | (typeof OBSERVED)[number] | FaultKind;
+export type ServerFeature = (typeof SERVER_FEATURES)[number];
+export type Activity = ProtocolName | Feature | ServerFeature | (typeof OBSERVED)[number] | FaultKind;
 
-const ACTIVITIES: readonly Activity[] = [...PROTOCOLS, ...FEATURES, ...OBSERVED, ...FAULT_KINDS];
+const ACTIVITIES: readonly Activity[] = [...PROTOCOLS, ...FEATURES, ...SERVER_FEATURES, ...OBSERVED, ...FAULT_KINDS];
 
 /** No activity of the first list can overlap with one of the second. */
 const EXCUSED: readonly (readonly [readonly Activity[], readonly Activity[], reason: string])[] = [
@@ -34,10 +29,10 @@ const EXCUSED: readonly (readonly [readonly Activity[], readonly Activity[], rea
 const pairOf = (a: Activity, b: Activity): string => (a < b ? `${a} + ${b}` : `${b} + ${a}`);
 
 /** The pairs that must overlap in some run. */
-export function requiredPairs(): readonly string[] {
+export const requiredPairs: () => readonly string[] = once(() => {
   const excused = new Set(EXCUSED.flatMap(([first, second]) => first.flatMap((a) => second.map((b) => pairOf(a, b)))));
   return ACTIVITIES.flatMap((a, n) => ACTIVITIES.slice(n + 1).map((b) => pairOf(a, b))).filter((pair) => !excused.has(pair));
-}
+});
 
 /** The activities of one run. */
 export class Overlaps {
@@ -51,9 +46,9 @@ export class Overlaps {
     this.onBegin = onBegin;
   }
 
-  /** These activities last until the faults end. */
-  last(activities: readonly Activity[]): void {
-    for (const activity of activities) this.add(activity, () => false);
+  /** Adds long activities, whose start prompts no other activity. By default they last until the faults end. */
+  last(activities: readonly Activity[], isOver: () => boolean = () => false): void {
+    for (const activity of activities) this.add(activity, isOver);
   }
 
   begin(activity: Activity, isOver: () => boolean): void {

@@ -1,7 +1,7 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import type { GroupStatus } from '../../../src/node/server/contract/server.ts';
-import { FAULT_KINDS, type FaultKind, NOISES } from '../../../src/node/server/simulation/faults.ts';
+import { FAULT_KINDS, type FaultKind, isSuddenFault, NOISES } from '../../../src/node/server/simulation/faults.ts';
 import { DiskFault, type Machines } from '../../../src/node/server/simulation/machines.ts';
 import { realTimers, type World } from '../../../src/node/server/world/world.ts';
 import { withProtocol } from '../../../src/replica/protocols/index.ts';
@@ -16,7 +16,7 @@ import { allMembers, Cluster, type ClusterOptions, type Driver, keysByGroup, typ
 import { Deployment } from './deployment.ts';
 import { LeaderFaults } from './leaders.ts';
 import { librarySubject, Members } from './members.ts';
-import { type Mix, mixOf } from './mix.ts';
+import { hasSuddenFaults, type Mix, mixOf } from './mix.ts';
 import { OldFolders } from './old-folders.ts';
 import { OldMessages } from './old-messages.ts';
 import { Operators } from './operators.ts';
@@ -56,6 +56,13 @@ const COUNTS = ['steps', 'time', 'elections', 'committed', 'answered', 'unanswer
 
 export function totalCounts(...runs: readonly Counts[]): Counts {
   return asGiven(Object.fromEntries(COUNTS.map((name) => [name, sumOf(runs, (run) => run[name])])));
+}
+
+/** Adds up the counts that have the same key. */
+export function totalsByKey<K>(counts: readonly (readonly [K, number])[]): ReadonlyMap<K, number> {
+  const totals = new Map<K, number>();
+  for (const [key, count] of counts) totals.set(key, (totals.get(key) ?? 0) + count);
+  return totals;
 }
 
 export interface RunReport extends Counts {
@@ -113,13 +120,11 @@ async function mixFor(options: RunOptions): Promise<Mix> {
 }
 
 function joined(first: RunReport, second: RunReport): RunReport {
-  const summed = <K>(a: ReadonlyMap<K, number>, b: ReadonlyMap<K, number>): ReadonlyMap<K, number> =>
-    new Map([...a, ...b].map(([key]) => [key, (a.get(key) ?? 0) + (b.get(key) ?? 0)]));
   return {
     ...second,
     ...totalCounts(first, second),
-    faults: summed(first.faults, second.faults),
-    situations: summed(first.situations, second.situations),
+    faults: totalsByKey([...first.faults, ...second.faults]),
+    situations: totalsByKey([...first.situations, ...second.situations]),
     pairs: new Set([...first.pairs, ...second.pairs]),
   };
 }
@@ -209,6 +214,7 @@ class Run implements Driver {
     // Only a disk fault or an outdated version may make a server stop itself.
     if (error !== undefined && !(error instanceof DiskFault) && !this.deployment.excuses(name, error)) throw error;
     this.cluster.say(`${name} has ended${error === undefined ? '' : `: ${error.message}`}`);
+    this.deployment.ended(name);
     this.workload.ended(name);
     this.cluster.faults.bootLater(name);
   }
@@ -218,6 +224,7 @@ class Run implements Driver {
     const { app, world } = this.deployment.program(name, faulty);
     const { settings, version } = this.deployment.of(name);
     const backup = this.cluster.isRestoring && name === this.cluster.machines.names[0] ? this.backup : undefined;
+    this.deployment.started(name);
     this.oldFolders.started(name);
     const start = (own: World): Node => this.servers.start(name, own, startingWith(app, backup?.()), settings);
     const node = this.addresses?.start(name, world, start) ?? start(world);
@@ -233,8 +240,6 @@ class Run implements Driver {
       library: mix.machine !== undefined,
       store: mix.machine === undefined,
       expiry: mix.hasExpiry,
-      leases: this.cluster.machines.names.some((name) => this.deployment.of(name).settings.leaseReads),
-      pipelining: this.cluster.machines.names.some((name) => this.deployment.of(name).settings.pipeline > 1),
       'whole-snapshots': !mix.hasChunks,
       'sync-preferences': mix.preference > 0,
       'restored-cluster': this.cluster.isRestoring,
@@ -269,8 +274,9 @@ class Run implements Driver {
     const skew = this.cluster.mix.hasExpiry ? 2 * this.cluster.mix.pause : 0;
     if (skew > 0) for (const name of machines.names) machines.setClock(name, { ahead: this.random.between(-skew, skew) });
     for (const name of machines.names) machines.boot(name);
-    const hasFaults = (): boolean => [...faults.counts.keys()].some((kind) => !NOISES.some((noise) => noise === kind));
-    await this.advance(MAX_FAULT_MS, () => watch.steps >= this.options.steps && hasFaults());
+    // A busy cluster can use up its steps before the first fault, so the run waits for that fault if one can come.
+    const awaitsFault = (): boolean => hasSuddenFaults(this.cluster.mix) && ![...faults.counts.keys()].some(isSuddenFault);
+    await this.advance(MAX_FAULT_MS, () => watch.steps >= this.options.steps && !awaitsFault());
     this.cluster.overlaps.end();
     if (this.cluster.mix.hasBlackout) {
       happened('crash', 'all machines lose their power', () => true);

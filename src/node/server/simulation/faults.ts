@@ -18,6 +18,16 @@ export const FAULT_KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES, ...TAR
 export type Operation = (typeof OPERATIONS)[number];
 export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number] | (typeof TARGETED)[number] | Operation;
 
+/** Returns false for an operation, because a cluster that only met its operator has survived no fault. */
+export function isFault(kind: FaultKind): boolean {
+  return !OPERATIONS.some((operation) => operation === kind);
+}
+
+/** Returns true for a fault that begins during a run, unlike a noise. */
+export function isSuddenFault(kind: FaultKind): boolean {
+  return isFault(kind) && !NOISES.some((noise) => noise === kind);
+}
+
 /** The faults of one run. */
 export interface Plan {
   readonly seed: number;
