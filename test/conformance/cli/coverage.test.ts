@@ -189,12 +189,24 @@ describe('conform', () => {
   it('`conform --require-coverage` says that its counts are lower bounds, unless another option makes them exact', async () => {
     const required = ['--require-coverage', '--model', 'two'];
     expect((await run(...required)).out).toMatch(/Max > 0 +1 +0 {2}never false\n.*Counts above 0 are only lower bounds/s);
-    const up = async (...more: readonly string[]) => JSON.parse((await run(...required, '--json', ...more)).out).coverage[0].actions[0];
-    expect(await up()).toMatchObject({ lowerBounds: true, guards: [{ true: 1 }, {}] });
     for (const exact of [['--coverage'], ['--require-decisive'], ['--report', 'report']]) {
-      const action = await up(...exact);
-      expect([action.lowerBounds, action.guards[0].true]).toEqual([undefined, 3]);
+      const { out } = await run(...required, ...exact);
+      expect(out).toMatch(/Max > 0 +3 +0 {2}never false\n/);
+      expect(out).not.toContain('lower bounds');
     }
+  });
+
+  it('the JSON of `conform --require-coverage` has exact counts, even after a run that cached lower bounds', async () => {
+    const required = ['--require-coverage', '--model', 'two', '--cache', 'results'];
+    await run(...required);
+    const [up] = JSON.parse((await run(...required, '--json')).out).coverage[0].actions;
+    expect([up.lowerBounds, up.guards[0].true]).toEqual([undefined, 3]);
+  });
+
+  it('`merge --json` has exact counts, although the shards of `conform --require-coverage` ran without --json', async () => {
+    for (const shard of ['1/2', '2/2']) await run('--require-coverage', '--shard', shard);
+    const [up] = JSON.parse((await folder.run(['merge', '--json'])).out).coverage[0].actions;
+    expect([up.lowerBounds, up.guards[0].true]).toEqual([undefined, 3]);
   });
 
   it('`conform --mode simulate --coverage` includes the coverage of its random runs in the JSON output', async () => {
