@@ -19,6 +19,9 @@ ExtendedStep(i, line) ==
          [] OTHER -> LeaseStep(i, line) /\ Upkeep
     /\ UNCHANGED sending
 
+\* Replaces TraceEarlierStep.
+ExtendedEarlierStep(i, line) == EarlierLeaseStep(i, line) /\ Upkeep
+
 \* Replaces TraceSeen.
 ExtendedSeen(i) == LeaseSeen(i) @@ [asking |-> asking[i], waiting |-> waiting[i]]
 

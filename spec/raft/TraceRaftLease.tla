@@ -41,6 +41,28 @@ LeaseStep(i, line) ==
     /\ IF HaveLeases THEN TimedStep(i, line) ELSE RaftStep(i, line) /\ UNCHANGED leaseVars
     /\ UNCHANGED sending
 
+\* A line that follows the rule of an earlier release is rejected, and these definitions only add a note to the report. Servers now mark
+\* their changes of voters as revised, so a note cannot excuse their bugs.
+TraceEarlierRule(i, line) ==
+    LET advice == " If such a release wrote this log, validate it with that release. In any other server, this is a bug." IN
+    CASE "revised" \in DOMAIN line -> ""
+      [] line.taken /\ HaveLeases ->
+            "This leader keeps its lease at a change of voters, as Lockstep 0.2.1 and earlier did. That is unsafe." \o advice
+      [] ~line.taken /\ line.action = "RemoveServer" /\ line.j \in Config(i).learners /\ ~HaveLeases ->
+            "This leader refuses to remove a learner, as Lockstep 0.1.0 did." \o advice
+      [] OTHER -> ""
+
+\* A change of voters that keeps the lease.
+EarlierLeaseStep(i, line) ==
+    /\ CASE line.action = "AddServer" -> AddServer(i, line.j)
+         [] line.action = "RemoveServer" -> RemoveServer(i, line.j)
+         [] line.action = "ChangeVoters" -> ChangeVoters(i, SetOf(line.voters))
+         [] line.action = "LeaveJoint" -> LeaveJoint(i)
+         [] OTHER -> FALSE
+    /\ UNCHANGED <<leaseVars, sending>>
+
+TraceEarlierStep(i, line) == EarlierLeaseStep(i, line)
+
 \* Replaces TraceSeen.
 LeaseSeen(i) == RaftSeen(i) @@ [promise |-> promise[i], lease |-> lease[i]]
 

@@ -199,9 +199,9 @@ function unexplainedText(at: Unexplained, colors: Colors): string {
     `    specification: ${spec === undefined ? 'there is no such variable' : cut(spec)}`,
   ]);
   const guards = at.guards.map(({ at: place, text }) => `  ${place}: false here: ${text}`);
-  return [`${colors.bold(`${at.file}:${at.line}`)}: ${colors.red(at.action)}`, `  ${cut(at.message)}`, ...rows.flat(), ...guards].join(
-    '\n',
-  );
+  const title = `${colors.bold(`${at.file}:${at.line}`)}: ${colors.red(at.action)}`;
+  const note = at.earlierRule === undefined ? [] : [`  Note: ${oneLine(at.earlierRule)}`];
+  return [title, `  ${cut(at.message)}`, ...rows.flat(), ...guards, ...note].join('\n');
 }
 
 /** How often each action was taken, in all groups. */
@@ -317,9 +317,10 @@ function groupFinding(
     { file: at.file, line: at.line, role: 'log' },
     ...at.guards.map((g) => ({ ...parsePlace(g.at), role: 'specification' })),
   ];
+  const reasons = [`${at.action}: ${at.message}`, ...at.guards.map(({ text }) => `false here: ${text}`)].join('; ');
   return problemFinding(of, 'failed', {
     rule: at.violated === undefined ? 'divergence' : 'safety',
-    message: [`${at.action}: ${at.message}`, ...at.guards.map(({ text }) => `false here: ${text}`)].join('; '),
+    message: at.earlierRule === undefined ? reasons : `${reasons}. ${at.earlierRule}`,
     places,
     details: unexplainedText(at, colorsFor(false)),
     explorer,

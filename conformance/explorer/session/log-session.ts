@@ -243,7 +243,7 @@ function failureAt({ file, line, action, message, process, differences }: Unexpl
 }
 
 /** Describes how the log differs from the specification. */
-function differenceOf({ message, differences, guards }: Unexplained): string {
+function differenceOf({ message, differences, guards, earlierRule }: Unexplained): string {
   return [
     message,
     ...differences.map(({ variable, log, spec }) => {
@@ -251,6 +251,7 @@ function differenceOf({ message, differences, guards }: Unexplained): string {
       return `${variable}: the log has ${told}, the specification ${spec ?? 'no such variable'}`;
     }),
     ...guards.map(({ at, text }) => `${at}: false here: ${text}`),
+    ...(earlierRule === undefined ? [] : [earlierRule]),
   ].join('\n');
 }
 

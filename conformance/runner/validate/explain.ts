@@ -5,7 +5,7 @@ import type { Event } from './log.ts';
 import type { Network } from './network.ts';
 import { addFields, omittedChanges, type ShownFields } from './omitted.ts';
 import type { Difference, FalseGuard } from './result.ts';
-import type { Specification, State, Step } from './specification.ts';
+import type { Rules, Specification, State, Step } from './specification.ts';
 
 /** The loggable state of a process after its last event. */
 export interface Shown {
@@ -59,13 +59,23 @@ export class Explainer {
     return found.every(({ steps }) => steps.length > 0) ? found[0]?.steps[0] : undefined;
   }
 
+  /** Describes the earlier rule that a rejected line follows. Returns undefined if the line is wrong under that rule too. */
+  earlierRule(process: number, state: State, event: Event, before: Shown | undefined): string | undefined {
+    const [m] = event.message === undefined ? [] : this.network.find(event.message);
+    const rule = this.spec.earlierRule(state, process, event, m);
+    if (rule === undefined) return undefined;
+    if (!event.taken) return before === undefined || matches(this.spec.heap, event.seen, before.record) ? rule : undefined;
+    const steps = this.possible(process, state, event, 'earlier').flatMap((found) => found.steps);
+    return steps.some((step) => step.violated.length === 0 && this.matchesLog(event, step, before)) ? rule : undefined;
+  }
+
   /** Returns the allowed steps for a line's action, for each message that matches the line. */
-  private possible(process: number, state: State, event: Event): readonly Possible[] {
+  private possible(process: number, state: State, event: Event, rules: Rules = 'current'): readonly Possible[] {
     const { spec, network } = this;
     const messages = event.message === undefined ? [undefined] : network.find(event.message);
     return messages.map((m) => {
       try {
-        return { steps: spec.steps(state, process, event, m), error: undefined };
+        return { steps: spec.steps(state, process, event, m, rules), error: undefined };
       } catch (error) {
         if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
         spec.heap.sp = 0;

@@ -34,6 +34,8 @@ export interface Unexplained {
   readonly guards: readonly FalseGuard[];
   /** Set if the specification allows the line, but a property of the configuration is false there. */
   readonly violated?: Pick<Violation, 'kind' | 'name'>;
+  /** Set if the line follows a rule that has since changed, and may come from a release with that rule. It describes the rule. */
+  readonly earlierRule?: string | undefined;
 }
 
 /** A line that the specification does not understand, or that cannot be checked. It is not evidence of a bug in the server. */

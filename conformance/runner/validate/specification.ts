@@ -14,6 +14,8 @@
  * - `TraceGiven(line)`: values that override variables for this step, such as the messages that it may receive.
  * - `TraceKept(S)`: new values for variables, without the data that the processes in S no longer need.
  * - `TraceProperties(i)`: a record of the properties that a step of process i must satisfy.
+ * - `TraceEarlierRule(i, line)`: a note for a rejected line whose rule has changed, or "". Here the line has the field `taken`.
+ * - `TraceEarlierStep(i, line)`: the action under that rule. A taken line gets the note only if it matches this action.
  */
 
 import {
@@ -41,6 +43,8 @@ import type { Event } from './log.ts';
 export type { SpecificationFiles };
 
 const STEP = 'TraceStep';
+const EARLIER_STEP = 'TraceEarlierStep';
+const EARLIER_RULE = 'TraceEarlierRule';
 const GIVEN = 'TraceGiven';
 const KEPT = 'TraceKept';
 const SENT = 'TraceSent';
@@ -68,6 +72,9 @@ export interface Step {
   /** The properties that the step violates. */
   readonly violated: readonly string[];
 }
+
+/** Selects `TraceStep`, or `TraceEarlierStep`. */
+export type Rules = 'current' | 'earlier';
 
 const NAME = 'TraceRun';
 
@@ -197,8 +204,8 @@ export class Specification {
   private compile(coverage: boolean): Program {
     const { has } = this;
     const calls = {
-      actions: [STEP],
-      values: [GIVEN, KEPT, EARLY, PROPERTIES, ...FOREIGN].filter(has),
+      actions: [STEP, ...[EARLIER_STEP].filter(has)],
+      values: [GIVEN, KEPT, EARLY, PROPERTIES, EARLIER_RULE, ...FOREIGN].filter(has),
       next: [SEEN, ...[SENT, DISK].filter(has)],
     };
     return compileProgram(this.model, plainLayout(this.model.module), { calls, coverage });
@@ -213,7 +220,7 @@ export class Specification {
    * @param message the line's message as a TLA+ value
    * @throws TlaError `evaluation` if the action cannot be evaluated, which an impossible log can cause
    */
-  steps(state: State, process: number, event: Event, message: number | undefined): readonly Step[] {
+  steps(state: State, process: number, event: Event, message: number | undefined, rules: Rules = 'current'): readonly Step[] {
     const { heap, program } = this;
     const line = this.lineOf(event, message);
     this.load(state);
@@ -223,8 +230,17 @@ export class Specification {
     this.process = process;
     this.received = message;
     this.showsDisk = Object.keys(event.disk).length > 0;
-    program.perform(STEP, process, line);
+    program.perform(rules === 'current' ? STEP : EARLIER_STEP, process, line);
     return this.found;
+  }
+
+  /** Describes the earlier rule for a line in this state. Returns undefined if the module knows none. */
+  earlierRule(state: State, process: number, event: Event, message: number | undefined): string | undefined {
+    const { heap, program } = this;
+    if (!this.has(EARLIER_RULE) || (event.taken && !this.has(EARLIER_STEP))) return undefined;
+    const line = this.lineOf({ ...event, parameters: { ...event.parameters, taken: event.taken } }, message);
+    this.load(state);
+    return orUndefined(() => heap.strVal(program.value(EARLIER_RULE, process, line))) || undefined;
   }
 
   /** Like `steps`, but returns how often each guard was true and false. */

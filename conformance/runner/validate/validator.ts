@@ -307,8 +307,9 @@ export class Validator {
         this.reportExplained(process, events, steps);
         const differences = this.explainer.differences(event, left, shown);
         const message = 'the specification allows this action here, but the server did not take it';
+        const earlierRule = this.explainer.earlierRule(process.id, state, event, shown);
         // It counts as a violation, so that `pretend` does not blame the server if an assumed message merely came too early.
-        throw this.unexplained(process, event, message, { differences }, 'violation');
+        throw this.unexplained(process, event, message, { differences, earlierRule }, 'violation');
       }
       const found = this.explainer.explain(process.id, state, event, shown);
       const { step } = found;
@@ -345,6 +346,7 @@ export class Validator {
   private stuck(process: Process, state: State, event: Event, { allowed, error }: Explanation, before: Shown | undefined): never {
     const all = allowed.map((step) => this.explainer.differences(event, step, before)).sort((a, b) => a.length - b.length);
     const [differences] = all;
+    const earlierRule = this.explainer.earlierRule(process.id, state, event, before);
     if (differences === undefined) {
       this.checkKnown(process, event);
       const problem = error && numberProblem(error.message);
@@ -353,10 +355,11 @@ export class Validator {
       const message = error === undefined ? '' : `: ${error.message}`;
       const guards = this.explainer.falseGuards(process.id, state, event);
       const text = `the specification does not allow this action here${message}`;
-      throw this.unexplained(process, event, text, { guards }, error === undefined ? 'no step' : 'no value');
+      throw this.unexplained(process, event, text, { guards, earlierRule }, error === undefined ? 'no step' : 'no value');
     }
     const names = differences.map(({ variable }) => oneLine(variable)).join(', ');
-    throw this.unexplained(process, event, `the specification and the log disagree on ${names} after this action`, { differences });
+    const text = `the specification and the log disagree on ${names} after this action`;
+    throw this.unexplained(process, event, text, { differences, earlierRule });
   }
 
   /** Called when every process is blocked, which means that some log receives a message that was never sent. */

@@ -35,7 +35,8 @@ function message(m: RaftMessage): Readonly<Record<string, unknown>> {
 
 /**
  * The logged parameters of an action. With pipelining, `n` is logged for the actions that pipelining changes, so that the validator can
- * tell that it is on.
+ * tell that it is on. `revised` marks a change of voters, whose rules differed in earlier releases, so that the validator does not blame
+ * such a release for a wrong line.
  */
 function parameters({ pipelining = false }: RaftConfig, input: ReplicaInput): Readonly<Record<string, unknown>> {
   return match(input)
@@ -46,7 +47,9 @@ function parameters({ pipelining = false }: RaftConfig, input: ReplicaInput): Re
     .with({ r: P.string }, ({ r }) => ({ r }))
     .with({ type: 'Elapse' }, ({ d }) => ({ d }))
     .with({ type: 'LoseQuorum' }, ({ heard }) => ({ heard }))
-    .with({ type: 'ChangeVoters' }, ({ voters }) => ({ voters }))
+    .with({ type: 'ChangeVoters' }, ({ voters }) => ({ voters, revised: true }))
+    .with({ type: P.union('AddServer', 'RemoveServer') }, ({ j }) => ({ j, revised: true }))
+    .with({ type: 'LeaveJoint' }, () => ({ revised: true }))
     .with({ j: P.string }, ({ j }) => ({ j }))
     .with({ m: P.nonNullable }, ({ m }) => ({ j: sender(m) }))
     .otherwise(() => ({}));
