@@ -66,11 +66,25 @@ const changes: readonly (readonly [old: string, now: string, problem?: string])[
   ['function f<T>(t: T): T;', 'function f<T, U>(t: T, u?: U): T;', 'm.f needs more type parameters'],
   ['function f<T extends { a: 1 }>(t: T): T;', 'function f<T extends { a: 1; b: 1 }>(t: T): T;', 'm.f<T>.b is needed now'],
   ['function f<T extends string>(t: T): T;', 'function f<T>(t: T): T;'],
-  ['class C { m(a: 1): void }', 'class C { private p; m(a: 1, b: 2): void }', 'm.C().m(b) is needed now'],
-  ['class C { m(a: C): C }', 'class C { private p; m(a: C): C }'],
+  ['class C { private p; m(a: 1): void }', 'class C { private p; m(a: 1, b: 2): void }', 'm.C().m(b) is needed now'],
+  ['class C { m(): void }', 'class C { private p; m(): void }', 'm.C has private members now'],
+  ['class C { m(): void }', 'class C { protected p; m(): void }', 'm.C has private members now'],
+  ['class C { m(): void }', 'class C { #private; m(): void }', 'm.C has private members now'],
+  ['interface C { m(): void }', 'class C { private p; m(): void }', 'm.C has private members now'],
+  ['class C { m(): void }', 'class C { private static p; m(): void }'],
+  ['class C { private p; m(a: C): C }', 'class C { #private; m(a: C): C }'],
+  ['class C { private p; m(a: C): C }', 'class C { m(a: C): C }'],
+  ['function f(a: { m: 1 }): void;', 'class C { private p; m: 1 }; function f(a: C): void;', 'm.f(a) has private members now'],
+  ['function f(): { m: 1 };', 'class C { private p; m: 1 }; function f(): C;'],
+  [
+    'class C { private p }; function f(a: C): void;',
+    'class C { private p }; class D extends C { n: 1 }; function f(a: D): void;',
+    'm.f(a) has private members now',
+  ],
+  ['abstract class C { private p }', 'abstract class C { private p; abstract n: 1 }', 'm.C.n is needed in subclasses now'],
   ['class C { private p; m(a: C): void }', 'class C { private p; n: 1; m(a: C): void }'],
   ['class C { m(a: C): void }', 'class C { n: 1; m(a: C): void }', 'm.C().m(a).n is needed now'],
-  ['class C { m(): void }', 'class C { private m(): void }', 'm.C().m is gone'],
+  ['class C { private p; m(): void }', 'class C { private p; private m(): void }', 'm.C().m is gone'],
   ['interface I { a: 1; b?: 1 }', 'interface I { a: 1; c?: 1 }', 'm.I.b is gone'],
   ['interface I { a: I }', 'interface I { a: I; b: 2 }'],
   ['interface I<T> { a: 1 }', 'interface I { a: 1 }', 'm.I has fewer type parameters'],
@@ -78,7 +92,8 @@ const changes: readonly (readonly [old: string, now: string, problem?: string])[
 ];
 
 it('comparing an old and a new .d.ts file reports only the changes that would break existing callers', () => {
-  const declared = (text: string): string => text.replaceAll(/(^|; )(?=(const|function|class|interface|type) )/g, '$1export declare ');
+  const declared = (text: string): string =>
+    text.replaceAll(/(^|; )(?=(const|function|abstract class|class|interface|type) )/g, '$1export declare ');
   const file = (n: number, which: 'old' | 'now'): string => `${released}${n}/${which}.d.ts`;
   const files = changes.flatMap(([old, now], n) => [[file(n, 'old'), declared(old)] as const, [file(n, 'now'), declared(now)] as const]);
   const program = programOf(

@@ -20,9 +20,13 @@ interface Parameter {
 }
 
 const opposite = (use: Use): Use => (use === 'given' ? 'taken' : 'given');
+const hasModifier = (symbol: ts.Symbol, flags: ts.ModifierFlags): boolean =>
+  symbol.declarations?.some((d) => (ts.getCombinedModifierFlags(d) & flags) !== 0) ?? false;
 const isPrivate = (symbol: ts.Symbol): boolean =>
-  symbol.declarations?.some((d) => (ts.getCombinedModifierFlags(d) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected)) !== 0) ??
-  false;
+  symbol.name.startsWith('#') || hasModifier(symbol, ts.ModifierFlags.Private | ts.ModifierFlags.Protected);
+/** No object literal and no other class has such a type, so a program cannot implement or mock it. */
+const isNominal = (type: ts.Type): boolean =>
+  type.getProperties().some((symbol) => isPrivate(symbol) && !hasModifier(symbol, ts.ModifierFlags.Static));
 /** A class's prototype is skipped, because its instance type is compared separately. */
 const isPrototype = (symbol: ts.Symbol): boolean => (symbol.flags & ts.SymbolFlags.Prototype) !== 0;
 /** Strips the id from a symbol-keyed name, because it differs between declarations. */
@@ -78,13 +82,19 @@ export class Comparison {
     return problems;
   }
 
-  /** Compares a named type. If programs neither receive nor create its values, only its member names matter. */
+  /**
+   * Compares a named type. If programs neither receive nor create its values, only its member names matter. But a program may implement any type
+   * without private members, for example in a mock.
+   */
   private declared(old: ts.Symbol, now: ts.Symbol, path: string): Problems {
     const problems = this.typeParameters(parametersOf(old), parametersOf(now), path);
     const [before, after] = [this.checker.getDeclaredTypeOfSymbol(old), this.checker.getDeclaredTypeOfSymbol(now)];
+    if (isObject(before) && !isNominal(before) && isNominal(after)) return [...problems, `${path} has private members now`];
     const given = this.types(before, after, 'given', path);
     const taken = given.length === 0 ? FINE : this.types(before, after, 'taken', path);
-    return [...problems, ...(taken.length === 0 ? FINE : given)];
+    const abstract = addedTo(before, after).filter((symbol) => hasModifier(symbol, ts.ModifierFlags.Abstract));
+    const inSubclasses = abstract.map((symbol) => `${path}.${nameOf(symbol)} is needed in subclasses now`);
+    return [...problems, ...inSubclasses, ...(taken.length === 0 ? FINE : given)];
   }
 
   private typeParameters(
@@ -221,14 +231,7 @@ export class Comparison {
     const today = new Map(this.checker.getPropertiesOfType(now).map((symbol) => [nameOf(symbol), symbol]));
     const before = this.checker.getPropertiesOfType(old).filter((symbol) => !isPrivate(symbol) && !isPrototype(symbol));
     const problems = before.flatMap((symbol) => this.property(symbol, today.get(nameOf(symbol)), now, use, `${path}.${nameOf(symbol)}`));
-    const names = new Set(before.map(nameOf));
-    // Only the class itself can make an instance with private members, so every instance has the new members too.
-    const isInstance = ((old.symbol?.flags ?? 0) & ts.SymbolFlags.Class) !== 0 && [...today.values()].some(isPrivate);
-    if (use === 'taken' && !isInstance) {
-      for (const [name, symbol] of today) {
-        if (!names.has(name) && !isOptional(symbol) && !isPrivate(symbol)) problems.push(`${path}.${name} is needed now`);
-      }
-    }
+    if (use === 'taken') problems.push(...newDemands(old, now, path));
     const index = this.checker.getIndexInfosOfType(old).flatMap(({ keyType, type }) => {
       const found = this.checker.getIndexInfoOfType(
         now,
@@ -316,6 +319,20 @@ export class Comparison {
       };
     });
   }
+}
+
+/** The members that a program must now supply when it makes a value of this type. */
+function newDemands(old: ts.Type, now: ts.Type, path: string): Problems {
+  // Only the class or a subclass could make the old instances, so they inherit each new member.
+  if (isNominal(old) && isNominal(now) && old.symbol?.name === now.symbol?.name) return FINE;
+  if (isNominal(now)) return [`${path} has private members now`];
+  return addedTo(old, now).map((symbol) => `${path}.${nameOf(symbol)} is needed now`);
+}
+
+/** The new public members that are not optional. */
+function addedTo(old: ts.Type, now: ts.Type): readonly ts.Symbol[] {
+  const names = new Set(old.getProperties().map(nameOf));
+  return now.getProperties().filter((symbol) => !names.has(nameOf(symbol)) && !isOptional(symbol) && !isPrivate(symbol));
 }
 
 const restOf = (parameters: readonly Parameter[]): Parameter | undefined => parameters.findLast(({ isRest }) => isRest);

@@ -1,6 +1,7 @@
 /**
- * Records what a release exports: its declarations, as far as they can be reached from package.json's exports, without comments and without
- * private members. Run it on a built clone of that release:
+ * Records what a release exports: its declarations, as far as they can be reached from package.json's exports, without comments. One
+ * placeholder stands for the private members of a class, because they decide whether a program can implement the class.
+ * Run it on a built clone of that release:
  *
  *     node --import tsx test/compat/surface/record.ts CLONE | gzip -9n > test/compat/surface/VERSION.gz
  */
@@ -33,6 +34,17 @@ function statementOf(node: ts.Node): ts.Statement | undefined {
 
 const isPrivate = (node: ts.Node): boolean =>
   ts.isClassElement(node) && (ts.getCombinedModifierFlags(node) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected)) !== 0;
+
+const isPrivateInInstances = (member: ts.ClassElement): boolean =>
+  isPrivate(member) && !ts.isConstructorDeclaration(member) && (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) === 0;
+
+/** The placeholder for the first private member of a class, and nothing for the others. Its name is unique, because a subclass cannot repeat it. */
+function placeholderFor(node: ts.Node): ts.Node | undefined {
+  const { parent } = node;
+  if (!ts.isClassDeclaration(parent) || parent.members.find(isPrivateInInstances) !== node) return undefined;
+  const modifiers = [ts.factory.createModifier(ts.SyntaxKind.PrivateKeyword)];
+  return ts.factory.createPropertyDeclaration(modifiers, `privateIn${parent.name?.text}`, undefined, undefined, undefined);
+}
 
 /** Keeps a symbol's declarations and everything that they reference. */
 function keep(symbol: ts.Symbol): void {
@@ -74,7 +86,7 @@ function textOf(file: ts.SourceFile): string {
         const passes = ts.isImportDeclaration(node) || ts.isExportDeclaration(node);
         if (!passes && !kept.has(node)) return undefined;
       }
-      if (isPrivate(node)) return undefined;
+      if (isPrivate(node)) return placeholderFor(node);
       if ((ts.isImportSpecifier(node) || ts.isExportSpecifier(node)) && !isKept(node)) return undefined;
       return ts.visitEachChild(node, visit, context);
     };
