@@ -1,5 +1,8 @@
-/** The data of 8a0980c2 and bb10dfab is read whole. Their servers were killed after a snapshot and further commands. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+/**
+ * The data of 8a0980c2 and later releases is read whole. Their servers were killed after a snapshot and further commands.
+ * stored-library.slow.test.ts reads the library's data of d55e0be5.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
@@ -7,24 +10,14 @@ import { DivergenceError, PROTOCOLS, RejectedError, replicate, restore, SortedMa
 import type { RunningNode } from 'lockstep-consensus/node';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
-import { unpack } from './stored/pack.ts';
-import { freePorts, NAMES, withServers } from './stored/servers.ts';
+import { unpackedIn } from './stored/samples.ts';
+import { addresses, NAMES, QUIET, withServers } from './stored/servers.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-stored-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-function unpacked(release: string, name: string): string {
-  const folder = mkdtempSync(join(scratch, name));
-  unpack(readFileSync(new URL(`./stored/${release}/${name}.gz`, import.meta.url)), folder);
-  return folder;
-}
+const unpacked = (release: string, name: string): string => unpackedIn(scratch, release, name);
 
-async function addresses(names: string): Promise<Record<string, string>> {
-  const ports = await freePorts(names.length);
-  return Object.fromEntries([...names].map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
-}
-
-const QUIET = { timeout: Number.POSITIVE_INFINITY, log: () => {} };
 const initial = { count: 0, hash: 7, notes: {} };
 
 /** The hash depends on every command, and on their order. */
@@ -128,11 +121,16 @@ async function expectReplies(node: RunningNode | undefined, replies: object): Pr
   }
 }
 
-describe.each(['8a0980c2', 'bb10dfab'])('release %s', (release) => {
+/** The cluster ids that were noted when the samples were written. */
+const STORE_IDS: Readonly<Record<string, string>> = { d55e0be5: '00000000000002-baed32c332b35b213b464c34' };
+
+describe.each(['8a0980c2', 'bb10dfab', 'd55e0be5'])('release %s', (release) => {
   it('store servers can read Redis keys of every data type from data folders that the release wrote', () =>
     withServers(unpacked(release, 'store'), NAMES, async (nodes) => {
       for (const node of nodes) await expectReplies(node, STRUCTURES);
-      await expect.poll(() => [...new Set(nodes.map(({ server }) => server.status().clusterId))]).toEqual([expect.any(String)]);
+      await expect
+        .poll(() => [...new Set(nodes.map(({ server }) => server.status().clusterId))])
+        .toEqual([STORE_IDS[release] ?? expect.any(String)]);
     }));
 
   it.each([
@@ -157,4 +155,9 @@ describe.each(['8a0980c2', 'bb10dfab'])('release %s', (release) => {
     ]);
     expect([code, JSON.parse(out)]).toMatchObject([0, { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 }]);
   });
+});
+
+it('a cache that release d55e0be5 wrote may be ignored, but does not change the answer', async () => {
+  const { code, out } = await new Folder(unpacked('d55e0be5', 'cache')).run(['check', 'Grid.tla', '--cache', 'saved', '--json']);
+  expect([code, JSON.parse(out)]).toMatchObject([0, { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 }]);
 });

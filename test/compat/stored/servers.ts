@@ -18,6 +18,15 @@ export async function freePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
+/** A free address for each member. Each letter is a name. */
+export async function addresses(names: string): Promise<Record<string, string>> {
+  const ports = await freePorts(names.length);
+  return Object.fromEntries([...names].map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
+}
+
+/** The options of a member that prints nothing, and waits for a busy host. */
+export const QUIET = { timeout: Number.POSITIVE_INFINITY, log: (): void => {} };
+
 /** Waits until each group has a leader. */
 export async function untilLed(nodes: readonly RunningNode[]): Promise<void> {
   const isLed = (group: number): boolean => nodes.some((node) => node.server.status().groups[group]?.role === 'leader');
