@@ -10,27 +10,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { bindings } from '../conformance/bindings/index.ts';
-import { EXIT } from '../conformance/cli/shared/host.ts';
 import { OPTIMIZE_LATER } from '../conformance/support/threads.ts';
-import { folders, modelsOf } from './models/manifest.ts';
-import { pageCommands } from './site/commands.ts';
+import { codeInCi } from './site/checked-in-ci.ts';
+import { argumentsOf, pageCommands } from './site/commands.ts';
 import { markdownFiles } from './site/pages.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-
-/** The exit code of each check that `lockstep check spec/` makes, by its arguments. */
-function testedChecks(): ReadonlyMap<string, number> {
-  return new Map(
-    folders.flatMap((folder) =>
-      modelsOf(folder)
-        .filter(({ mark }) => mark === undefined)
-        .map(
-          ({ module, config, result }) => [`check spec/${folder}/${module}.tla --config spec/${folder}/${config}`, EXIT[result]] as const,
-        ),
-    ),
-  );
-}
 
 /** Creates a temporary folder that mirrors the repository, so that commands leave no files behind. */
 function workshop(): string {
@@ -51,9 +36,6 @@ interface Ran {
 setFlagsFromString(OPTIMIZE_LATER);
 /** All commands run in this process, because loading the built program takes longer than most of them. */
 const command: typeof import('../conformance/cli/run.ts') = await import(new URL('../dist/conformance/cli/run.js', import.meta.url).href);
-
-/** Strips the launcher from a command. */
-const argumentsOf = (one: string): string => one.replace(/^(?:npm run lockstep --|npx lockstep|lockstep) /, '');
 
 /** Runs the commands of a line until one fails. It splits at spaces, because no document quotes an argument. */
 async function runLine(place: string, line: string): Promise<Ran> {
@@ -76,7 +58,6 @@ async function main(chosen: readonly string[]): Promise<number> {
   const place = workshop();
   const ran = new Map<string, Ran>();
   const skipped = new Map<string, number>();
-  const tested = new Map([...testedChecks(), ...bindings.map(({ protocol }) => [`conform ${protocol}`, EXIT.ok] as const)]);
   const compared = new Set<string>();
   let wrong = 0;
   const complain = (text: string): void => {
@@ -93,7 +74,7 @@ async function main(chosen: readonly string[]): Promise<number> {
       for (const { line, exit, why, at } of page.commands) {
         if (why !== undefined) skipped.set(why, (skipped.get(why) ?? 0) + 1);
         if (why !== undefined || page.wrong.some((text) => text.startsWith(`${at}:`))) continue;
-        const verdict = tested.get(argumentsOf(line));
+        const verdict = codeInCi(line);
         if (verdict !== undefined) {
           compared.add(line);
           if (verdict !== exit) complain(`${path}:${at}: ${line}: CI expects exit code ${verdict}, but the document says ${exit}`);

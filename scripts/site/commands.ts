@@ -33,6 +33,9 @@ const MARK = /^<!-- not run((?: ?,? ?"[^"]+")*): (.*?) -->$/gm;
 /** Matches one or more Lockstep commands joined by &&. */
 const RUNNABLE = /^(?:(?:npm run lockstep --|npx lockstep|lockstep) [^|;&]*(?: && |$))+$/;
 
+/** Strips the launcher from a Lockstep command, and returns any other command unchanged. */
+export const argumentsOf = (command: string): string => command.replace(/^(?:npm run lockstep --|npx lockstep|lockstep) /, '');
+
 interface Mark {
   readonly texts: readonly string[];
   readonly why: string;
@@ -47,6 +50,20 @@ function commandsOf(block: string, first: number, marks: readonly Mark[]): reado
   });
 }
 
+export interface Block {
+  readonly language: string;
+  readonly text: string;
+  /** The name in the marker above the block. */
+  readonly file: string | undefined;
+}
+
+const fileIn = (markers: string): string | undefined => /^<!-- file: (.*?) -->$/m.exec(markers)?.[1];
+
+/** The fenced blocks of a document. */
+export function blocksOf(document: string): readonly Block[] {
+  return [...document.matchAll(BLOCK)].map(([, above = '', language = '', text = '']) => ({ language, text, file: fileIn(above) }));
+}
+
 /** Matches a command in an indented block, which would never be run. */
 const INDENTED = /^ {4}(?:npm|npx|lockstep) .*$/gm;
 
@@ -56,7 +73,7 @@ export function pageCommands(document: string): Page {
   const commands: Command[] = [];
   const wrong: string[] = [];
   for (const { 0: whole, 1: above = '', 2: language = '', 3: block = '', index } of document.matchAll(BLOCK)) {
-    const [, file] = /^<!-- file: (.*?) -->$/m.exec(above) ?? [];
+    const file = fileIn(above);
     if (file !== undefined) files[file] = block;
     if (!/^(?:sh|bash|shell|console)$/.test(language)) continue;
     const marks = [...above.matchAll(MARK)].map(([, texts = '', why = '']) => ({

@@ -3,13 +3,13 @@
  * time, each runs with one protocol.
  */
 import { spawnSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { pageCommands } from '../../scripts/site/commands.ts';
 import { compiled } from '../conformance/cli/compile.ts';
-import { Project, type Terminal } from './project.ts';
+import { addOnce, askLeader, leaderOf } from './leader.ts';
+import { Project } from './project.ts';
 
 const pageOf = (path: string) => pageCommands(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'));
 const page = pageOf('docs/library.md');
@@ -26,38 +26,6 @@ beforeAll(async () => {
 });
 afterEach(() => project.killAll());
 afterAll(() => project.remove());
-
-async function leaderOf(terminals: readonly Terminal[]): Promise<Terminal> {
-  const find = () => terminals.find(({ role }) => role === 'leader');
-  let leader = find();
-  await expect.poll(() => (leader = find())).toBeDefined();
-  return leader ?? expect.fail();
-}
-
-const interrupted = new WeakSet<Terminal>();
-
-/** Types lines into the leader, and returns its answers. It starts again after a change of leader, so the lines must be safe to repeat. */
-async function askLeader(terminals: readonly Terminal[], ...lines: readonly string[]): Promise<readonly string[]> {
-  const leader = await leaderOf(terminals);
-  const { output } = leader;
-  const begin = output.length;
-  const isDeposed = (): boolean => output.slice(begin).some((line) => /^refused|\(process \d+\)/.test(line));
-  if (interrupted.delete(leader)) {
-    // Late answers to the earlier attempt arrive before the answer to this command.
-    const marker = randomUUID();
-    leader.type(`done ${marker}`);
-    await expect.poll(() => isDeposed() || output.at(-1)?.startsWith(marker)).toBe(true);
-  }
-  const first = output.length;
-  if (!isDeposed()) for (const line of lines) leader.type(line);
-  await expect.poll(() => isDeposed() || output.length >= first + lines.length).toBe(true);
-  if (!isDeposed()) return output.slice(first);
-  interrupted.add(leader);
-  return askLeader(terminals, ...lines);
-}
-
-/** The item is removed first, so that a retry cannot add it twice. */
-const addOnce = async (terminals: readonly Terminal[], item: string) => (await askLeader(terminals, `done ${item}`, `add ${item}`))[1];
 
 test('the TypeScript examples pass a strict type check', () => {
   const { files: checked, complaints } = compiled(project.path);

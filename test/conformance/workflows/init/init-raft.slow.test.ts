@@ -9,20 +9,9 @@ import { expectLockstep } from '../../../../conformance/workflows/vitest/index.t
 import { Folder } from '../../cli/support.ts';
 import { realToolchain } from '../../engines/real.ts';
 import { TOOLCHAIN_ENV } from '../../runner/adapters/toolchains.ts';
+import { FIGURE_8, withBugOfReadme } from './figure-8.ts';
 
-/** n1 and n3 each write an entry. Then n1 copies its old entry to n2, and n3 is elected without it. */
-const FIGURE_8 = `nodes 3
-  timer n1; deliver n1>n2 1; deliver n2>n1 1; submit n1
-  timer n3; timer n3; deliver n3>n2 2; deliver n2>n3 1; submit n3
-  restart n1; timer n1; timer n1; deliver n1>n2 5; deliver n2>n1 2
-  deliver n1>n2 6; deliver n2>n1 3; deliver n1>n2 7; deliver n2>n1 4
-  restart n3; timer n3; timer n3; deliver n3>n2 6; deliver n2>n3 2`;
-
-function plantBugOfReadme(folder: Folder): void {
-  const [, guard = '', file = ''] = /delete `(.*?)` in `(.*?)`/.exec(folder.read('README.md')) ?? expect.fail('The README suggests no bug');
-  expect(folder.read(file).split(guard)).toHaveLength(2);
-  folder.write({ [file]: folder.read(file).replace(guard, '') });
-}
+const plantBugOfReadme = (folder: Folder): void => folder.write(withBugOfReadme((path) => folder.read(path)));
 
 it.for(LANGUAGES)(
   'a new Raft project in %s passes, and loses a committed entry with the bug that its README suggests',
