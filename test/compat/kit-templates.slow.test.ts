@@ -16,7 +16,7 @@ function shortened({ files, steps }: Example): readonly Step[] {
   });
   const broken = { ...withBugOfReadme(read), ...bindingWith({ runs: 1, schedules: [FIGURE_8] }) };
   return [
-    ...steps.map((step) => ({ ...step, files: bindingWith({ runs: SCHEDULES }), prints: `${SCHEDULES} schedules` })),
+    ...steps.map((step) => ({ ...step, files: bindingWith({ runs: SCHEDULES }), prints: 'no violation' })),
     { files: broken, line: 'lockstep conform', exit: 12, prints: 'LeaderCompleteness is violated' },
   ];
 }

@@ -54,7 +54,7 @@ export const APPLICATIONS: readonly Released<Application>[] = distinct(
   ({ files }) => files,
 );
 
-/** A child process takes too long for the default of 2,000 schedules, so kit-templates.slow.test.ts runs this many. */
+/** The default of 2,000 schedules takes too long with a child process, so kit-templates.slow.test.ts sets `runs` to this number. */
 export const SCHEDULES = 30;
 
 function tooLongIn(example: Example): readonly LeftOut[] {
