@@ -29,6 +29,8 @@ const SHARDS = 12;
 export const ALWAYS: readonly string[] = [
   'test/conformance/checker/oracle/expressions.slow.test.ts',
   'test/compat/stored.slow.test.ts',
+  'test/compat/stored-library.slow.test.ts',
+  'test/compat/templates-oldest.slow.test.ts',
   'test/compat/surface.slow.test.ts',
   'test/src/node/library/replicate.slow.test.ts',
 ];
