@@ -1,7 +1,7 @@
 /**
  * Decides which checks .ci/run executes, and prints the decision. Besides plan.json, it writes these files for the shell, each with one entry on a line:
  * `static`, `beside` and `after` name the steps, `commands/STEP` has a step's words, `slow-tests` has the test files, and `left-out` has the notes.
- * Usage: tsx scripts/ci-select.ts gate|full [RECORD_FOLDER]
+ * Usage: tsx scripts/ci-select.ts gate|full OUT_FOLDER [RECORD_FOLDER]
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,11 +10,12 @@ import { readCosts } from './ci/costs.ts';
 import { digestsOf } from './ci/digests.ts';
 import { selectFull } from './ci/full.ts';
 import { selectGate } from './ci/gate.ts';
-import { OUT, type Plan } from './ci/plan.ts';
+import type { Plan } from './ci/plan.ts';
 import { PassRecord } from './ci/record.ts';
 import { readRepository } from './ci/repository.ts';
 import { describeTools } from './ci/tools.ts';
 
+const [kind, out = '', recordFolder = ''] = process.argv.slice(2);
 const root = process.cwd();
 
 function planGate({ files }: Checkout): Plan {
@@ -36,14 +37,13 @@ function planFull(checkout: Checkout, folder: string): Plan {
 }
 
 function writeLines(name: string, lines: readonly string[]): void {
-  writeFileSync(join(OUT, name), lines.map((line) => `${line}\n`).join(''));
+  writeFileSync(join(out, name), lines.map((line) => `${line}\n`).join(''));
 }
 
-const [kind, recordFolder = ''] = process.argv.slice(2);
 const plan = kind === 'full' ? planFull(readCheckout(root), recordFolder) : planGate(readCheckout(root));
 
-writeFileSync(join(OUT, 'plan.json'), JSON.stringify(plan));
-mkdirSync(join(OUT, 'commands'), { recursive: true });
+writeFileSync(join(out, 'plan.json'), JSON.stringify(plan));
+mkdirSync(join(out, 'commands'), { recursive: true });
 for (const { name, command } of plan.steps) writeLines(join('commands', name), command);
 for (const when of ['static', 'beside', 'after']) {
   const names = plan.steps.filter((step) => step.when === when).map(({ name }) => name);

@@ -17,7 +17,7 @@ const [FIXED_TEST = ''] = ALWAYS;
 /** Logs its arguments and writes the reports. FAIL, HANG and EDIT are patterns for the commands that misbehave. */
 const STUB = String.raw`#!/usr/bin/env bash
 echo "$*" >>../calls
-[[ $1 == tsx && $2 == scripts/ci-* && ! ($FAIL && $* =~ $FAIL) ]] && exec node --import "$TSX" "$ROOT/$2" "$3" "$4"
+[[ $1 == tsx && $2 == scripts/ci-* && ! ($FAIL && $* =~ $FAIL) ]] && exec node --import "$TSX" "$ROOT/$2" "$3" "$4" "$5"
 [[ $HANG && $* =~ $HANG ]] && { sleep 500 & echo $! >../sleeper; wait; }
 [[ $FAIL && $* =~ $FAIL ]] && { until [[ -z $HANG || -s ../sleeper ]]; do sleep 0.1; done; exit 1; }
 [[ $EDIT && $* =~ $EDIT ]] && echo edit >>unknown
@@ -127,6 +127,7 @@ describe('the full run', () => {
     const listed = ci(['--full', '--list']);
     expect(listed.out.match(/^test .*/gm)).toEqual([`test  ${TESTS[0]}`]);
     expect(listed.calls).not.toContain('run ');
+    expect(folder.read('clone/.ci/out/steps')).toContain('package\tpassed');
     expect(ci(['--full'])).toMatchObject({ code: 0, calls: expect.stringContaining(`test:slow -- ${TESTS[0]} --reporter`) });
     expect(ci(['--full'], { CI_RECORD: 'off' })).toMatchObject({ code: 0, out: expect.not.stringMatching(/REUSED|NOT RUN/) });
   });
