@@ -17,10 +17,10 @@ import { isOtherLanguage, isSlowTest } from './paths.ts';
 import { checkStep, codeScanning, LANGUAGES, LOCKSTEP, reportingStep, type Selection, type Step } from './plan.ts';
 
 /** The gate's share of the full run's processor time. It must stay below a quarter, and a few checks take longer alone than among others. */
-const BUDGET = 0.21;
+const BUDGET = 0.23;
 
 /** The share of the full run's `conform` that goes to the cheapest models. */
-const CHEAP_MODELS = 0.15;
+const CHEAP_MODELS = 0.17;
 
 /** `check` and `mutate` run one of this many shards. The commit's hash chooses it, so that successive commits cover all shards. */
 const SHARDS = 12;
@@ -28,6 +28,9 @@ const SHARDS = 12;
 /** Second opinions on the checker, and the promises to users. */
 export const ALWAYS: readonly string[] = [
   'test/conformance/checker/oracle/expressions.slow.test.ts',
+  'test/conformance/checker/oracle/operators.slow.test.ts',
+  'test/conformance/checker/oracle/specs.slow.test.ts',
+  'test/conformance/checker/projects/tlc.slow.test.ts',
   'test/compat/stored.slow.test.ts',
   'test/compat/stored-library.slow.test.ts',
   'test/compat/templates-oldest.slow.test.ts',
@@ -104,13 +107,13 @@ function checksOf({ files, models, pages }: Repository, costs: Costs): readonly 
   ];
 }
 
-/** Smaller forms of the full run's steps, each with its share of that step's cost. */
+/** Smaller forms of the full run's steps, each with its measured share of that step's cost. A shard costs more than a twelfth, because Node must warm up. */
 function samples(shard: string): readonly (readonly [step: Step, share: number])[] {
   return [
-    [reportingStep('models', ['check', 'spec/', '--shard', shard]), 1 / SHARDS],
-    [reportingStep('mutate', ['mutate', '--workers', '1', '--verdicts-only', '--shard', shard]), 1 / SHARDS],
-    [checkStep('simulate', [...LOCKSTEP, ...'simulate --seeds 10 --nodes mixed --workers 1'.split(' ')]), 0.15],
-    [checkStep('package', ['npm', 'run', '-s', 'package-check', '--', '--built', '--quick']), 0.2],
+    [reportingStep('models', ['check', 'spec/', '--shard', shard]), 0.13],
+    [reportingStep('mutate', ['mutate', '--workers', '1', '--verdicts-only', '--shard', shard]), 0.18],
+    [checkStep('simulate', [...LOCKSTEP, ...'simulate --seeds 10 --nodes mixed --workers 1'.split(' ')]), 0.14],
+    [checkStep('package', ['npm', 'run', '-s', 'package-check', '--', '--built', '--quick']), 0.3],
   ];
 }
 
