@@ -220,6 +220,17 @@ describe('lockstep check FOLDER', () => {
     expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/different inputs: the list of configurations/) });
   });
 
+  it.each(['a', 'b'])('`lockstep merge` of several runs fails if any of them failed (the run in folder %s)', async (failing) => {
+    for (const name of ['a', 'b']) {
+      folder.write({
+        [`${name}/M.tla`]: folder.read('M.tla'),
+        [`${name}/M.cfg`]: config('holds', 'INVARIANT Small', name === failing ? 3 : 2),
+      });
+      expect((await folder.run(['check', name, '--shard', '1/1'])).code).toBe(name === failing ? 20 : 0);
+    }
+    expect((await folder.run(['merge'])).code).toBe(20);
+  });
+
   it('checking a folder exits with 21 if it has no model or all its models are skipped', async () => {
     folder.write({ 'M/readme.txt': '', 'M.cfg': config('skip', 'INVARIANT Small', 2) });
     expect(await folder.run(['check', 'M/'])).toMatchObject({ code: 21, out: matching(/Nothing was checked/) });

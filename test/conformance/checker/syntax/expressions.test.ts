@@ -149,6 +149,11 @@ describe('junction lists', () => {
     expect(show(exprOf('', '\t/\\ a', '        /\\ \\/ b', '\t   \\/ c'))).toBe('[/\\ a [\\/ b c]]');
   });
 
+  it.each(['\t\t', '  \t \t', '\t       \t'])('each tab in the indentation %j moves to the next tab stop', (tabs) => {
+    const spaces = ' '.repeat(16);
+    expect(show(exprOf('', `${tabs}/\\ a`, `${spaces}/\\ \\/ b`, `${spaces}   \\/ c`, `${tabs}/\\ d`))).toBe('[/\\ a [\\/ b c] d]');
+  });
+
   it('source locations in a bulleted /\\ or \\/ list refer to the original text, with its tabs and comments', () => {
     const e = exprOf('', '\t/\\ a (* x', '\t*)', '\t/\\ "s" = b');
     expect(e.loc).toMatchObject({ line: 3, col: 2, endLine: 5, endCol: 12 });

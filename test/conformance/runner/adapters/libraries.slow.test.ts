@@ -25,6 +25,15 @@ const PROJECTS = {
 
 const HELLO = { lockstep: 1, constants: { initial: { x: 0, y: 0 } } };
 
+it('the Python library encodes a set of values that have no order, in the same order in every process', (ctx) => {
+  realToolchain(ctx, 'python');
+  const program = `import enum, lockstep
+Colour = enum.Enum("Colour", {"RED": "red", "BLUE": "blue"})
+print(lockstep._encode({Colour.RED, Colour.BLUE, 1, "a"}))`;
+  const { out, err } = runIn(libraryFolder('python'), ['python3', '-B', '-c', program]);
+  expect(JSON.parse(out || 'null'), err).toEqual(['a', 'blue', 'red', 1]);
+});
+
 describe.each(LANGUAGES)('%s', (language) => {
   const { main, files, command } = PROJECTS[language];
   const source = scripted(main.replace(/.*\//, ''));

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { OwedStep } from '../../../../conformance/runner/compare/binding.ts';
 import { divergenceText } from '../../../../conformance/runner/report/text.ts';
-import { type Ballot, ballotDivergence, ballotSpec, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
+import { type Ballot, type BallotAction, ballotDivergence, ballotSpec, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
 
 /** A node that raises its term but never votes, and reports its steps truthfully. */
 const mute: Plant = {
@@ -14,6 +14,8 @@ const mute: Plant = {
 };
 
 const votes: NonNullable<Plant['owed']> = (steps, a) => [steps.vote(a.n)];
+const raises: NonNullable<Plant['owed']> = (steps, a, to) =>
+  a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : [];
 
 describe('owed steps', () => {
   test('a node that never votes still refines its specification if no step is declared mandatory', () => {
@@ -32,9 +34,18 @@ describe('owed steps', () => {
 
   test('a node that ignores requests fails the check if the binding says that a request must raise its term', () => {
     const deaf: Plant = { next: (s, a) => (a.n === 'n1' && a.type === 'Request' ? undefined : next(s, a)) };
-    const raises: Plant['owed'] = (steps, a, to) => (a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : []);
     expect(checkBallot(deaf)).toMatchObject({ verdict: 'identical' });
     expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
+  });
+
+  test('a node that accepts a request, but takes no step for it, fails the check too', () => {
+    const isIgnored = (a: BallotAction): boolean => a.n === 'n1' && a.type === 'Request';
+    const idle: Plant = {
+      next: (s, a) => (isIgnored(a) ? s : next(s, a)),
+      claims: (steps, a, from) => (isIgnored(a) ? [] : claims(steps, a, from)),
+    };
+    expect(checkBallot(idle)).toMatchObject({ verdict: 'identical' });
+    expect(ballotDivergence({ ...idle, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
   });
 
   test('if a binding requires the code to take a step only once, the check passes even though the step is still enabled afterwards', () => {

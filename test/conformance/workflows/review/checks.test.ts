@@ -37,6 +37,11 @@ test.each<[Edit, readonly string[]]>([
   },
 );
 
+test('`lockstep review` flags an edit of the definition that replaces a constant', () => {
+  const dial = new Dial().edit(['Dial.tla', 'Top == 5', 'Top == 5\nFour == 4'], ['Dial.cfg', '= 4', '<- Four']);
+  expect(weakened(checksIn(dial), checksIn(dial.edit(['Dial.tla', 'Four == 4', 'Four == 2'])))).toEqual(['CONSTANT Size changed']);
+});
+
 test.each([
   [{ concurrency: 3 }, { concurrency: 2 }, 'concurrency changed'],
   [{}, { relation: 'refines' }, 'relation changed'],
