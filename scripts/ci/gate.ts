@@ -16,13 +16,13 @@ import { distanceToChange } from './nearness.ts';
 import { isOtherLanguage, isSlowTest } from './paths.ts';
 import { checkStep, codeScanning, LANGUAGES, LOCKSTEP, reportingStep, type Selection, type Step } from './plan.ts';
 
-/** The gate's share of the full run's processor time. It must stay below a quarter, and a few checks take longer alone than among others. */
-const BUDGET = 0.23;
+/** The gate's share of the full run's processor time. It must stay below a quarter, and the checks take up to a tenth longer there than in the full run. */
+const BUDGET = 0.22;
 
 /** The share of the full run's `conform` that goes to the cheapest models. */
 const CHEAP_MODELS = 0.17;
 
-/** `check` and `mutate` run one of this many shards. The commit's hash chooses it, so that successive commits cover all shards. */
+/** `check` and `mutate` run one of this many shards. The commit's hash chooses it, so that each shard gets its turn. */
 const SHARDS = 12;
 
 /** Second opinions on the checker, and the promises to users. */

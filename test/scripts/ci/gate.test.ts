@@ -29,7 +29,7 @@ it('without a change, the gate runs its fixed tests and a model of every binding
 });
 
 it('the fixed checks leave a twentieth of the budget for the checks of a change', () => {
-  // If this fails after a full run, rename the costliest fast tests to *.slow.test.ts. .ci/out/test-costs lists them.
+  // docs/development.md says what to do if this fails after a full run.
   expect(unchanged.seconds).toBeLessThan(0.95 * unchanged.budget);
 });
 
