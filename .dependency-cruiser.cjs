@@ -51,7 +51,7 @@ const general = [
     { path: SHIPPED, pathNot: TEMPLATES },
     {
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
-      pathNot: '/(commander|get-tsconfig|picocolors|preact|preact-render-to-string|tar|typescript)/',
+      pathNot: '/(commander|fast-check|get-tsconfig|picocolors|preact|preact-render-to-string|tar|typescript)/',
     },
   ),
   forbid(

@@ -2,6 +2,7 @@
 import { type AnyBinding, anyBinding } from '../runner/index.ts';
 import { basicPullRaftBinding } from './basic/pull-raft.ts';
 import { basicRaftBinding } from './basic/raft.ts';
+import { basicPullRaftWide, basicRaftWide } from './basic/wide.ts';
 import { clientBinding } from './client/binding.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
 import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';
@@ -66,8 +67,8 @@ export const bindings: readonly AnyBinding[] = [
   anyBinding(membersStepBinding()),
   anyBinding(multiPaxosExtendedBinding()),
   anyBinding(multiPaxosExtendedStepBinding()),
-  anyBinding(basicRaftBinding()),
-  anyBinding(basicPullRaftBinding()),
+  anyBinding({ ...basicRaftBinding(), wide: basicRaftWide }),
+  anyBinding({ ...basicPullRaftBinding(), wide: basicPullRaftWide }),
   anyBinding(raftBinding()),
   anyBinding(raftStepBinding()),
   anyBinding(raftLeaseBinding()),

@@ -115,3 +115,5 @@ export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
 export type { ConfiguredChecks, Unexplained, ValidationResult } from './validate/result.ts';
 export { Specification, type SpecificationFiles } from './validate/specification.ts';
 export { type ExplainedEvent, Validator } from './validate/validator.ts';
+export { MEASURES } from './wide/reach.ts';
+export type { Draw, FarRuns, StateArbitrary, StateTools, Wide, WideModel, WideSummary } from './wide/types.ts';

@@ -14,6 +14,7 @@ export {
   type ConformReport,
   type ConformVerdict,
   detailsOf,
+  isWide,
   type Job,
   type ModelReport,
   neverTaken,

@@ -61,12 +61,22 @@ export function cluster<S extends Server, M extends Message, I extends Tagged & 
     move: moveOf,
   };
   const model = rememberingModel(assembly, maxIndex);
+  const beyond = new Map<string, readonly Action<I>[]>();
+  /** The actions of server i that name the index n and no lower one. */
+  const reaching = (i: string, n: number): readonly Action<I>[] => {
+    const known = beyond.get(`${i} ${n}`);
+    if (known !== undefined) return known;
+    const found = inputs.own(servers, values, [n]).flatMap((input) => ('n' in input ? [{ ...input, i }] : []));
+    beyond.set(`${i} ${n}`, found);
+    return found;
+  };
   return {
     init: () => model.init(),
     actions: (s) => {
-      // In the explorer, a log can outgrow the model's bounds.
-      const longest = Math.max(...servers.map((i) => at(s.processes, i).log.length));
-      return (longest > maxIndex ? rememberingModel(assembly, longest) : model).actions(s);
+      const all = [...model.actions(s)];
+      // In a wide model or the explorer, a log can outgrow the bounds. The index after its end must be refused.
+      for (const i of servers) for (let n = maxIndex + 1; n <= at(s.processes, i).log.length + 1; n++) all.push(...reaching(i, n));
+      return all;
     },
     next: (s, action) => model.next(s, action),
   };

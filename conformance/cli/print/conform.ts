@@ -7,6 +7,7 @@ import {
   type ConformVerdict,
   claim,
   detailsOf,
+  isWide,
   MAX_LISTED_MODELS,
   type ModelReport,
   type Task,
@@ -21,7 +22,7 @@ export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
   return {
     verdict,
-    models: models.map(({ name, relation, result, bounds, traces, divergence, walked, kit, tracesOnly, cached }) => ({
+    models: models.map(({ name, relation, result, bounds, traces, divergence, walked, beyond, kit, tracesOnly, cached }) => ({
       name,
       bounds,
       tracesOnly,
@@ -36,6 +37,8 @@ export function conformDocument(report: ConformReport): unknown {
       sequences: result.sequences,
       ...(result.oneWay === undefined ? {} : { oneWay: true }),
       live: result.live,
+      wide: result.wide,
+      beyond: beyond && { divergence: beyond.divergence ?? null },
       kit,
       choices: result.choices,
       unproved: result.unproved,
@@ -56,6 +59,7 @@ export function conformDocument(report: ConformReport): unknown {
     coverage: report.coverage,
     mode: task.mode,
     ...(task.mode === 'simulate' ? { seed: task.seed, walks: task.walks, walkDepth: task.depth } : {}),
+    ...(task.mode === 'wide' ? { seed: task.seed } : {}),
     ...(task.mode === 'replay' ? { leftOut: task.leftOut, generated: task.generated } : {}),
     command,
   };
@@ -109,7 +113,8 @@ function modelTable({ models, task }: ConformReport, colors: Colors): string {
     const { name, result, walked } = model;
     const { verdict, states, transitions, depth, seconds, message } = result;
     const cells = [name, wordOf(model), grouped(states), grouped(transitions), String(depth), model.cached ? 'cached' : duration(seconds)];
-    return { cells, verdict, note: verdict === 'incomplete' ? `  ${message}` : walked === undefined ? '' : '  random walks' };
+    const how = isWide(model) ? '  wide' : walked === undefined ? '' : '  random walks';
+    return { cells, verdict, note: verdict === 'incomplete' ? `  ${message}` : how };
   });
   return table(['model', 'verdict', 'states', stepsOf(task), 'depth', 'time'], rows, colors);
 }
@@ -125,7 +130,10 @@ function bindingTable({ models, task }: ConformReport, colors: Colors): string {
     const cached = own.filter((m) => m.cached).length;
     const counts = [total(own, (r) => r.states), total(own, (r) => r.transitions)];
     const walked = own.filter((m) => m.walked !== undefined).length;
-    const note = `${walked === 0 ? '' : `  ${walked} by random walks`}${cached === 0 ? '' : `  ${cached} cached`}`;
+    const notes = { 'by random walks': walked, wide: own.filter(isWide).length, cached };
+    const note = Object.entries(notes)
+      .map(([what, count]) => (count === 0 ? '' : `  ${count} ${what}`))
+      .join('');
     return { cells: [binding, word, grouped(own.length), ...counts, duration(seconds)], verdict: 'identical', note } as const;
   });
   return table(['protocol', 'verdict', 'models', 'states', stepsOf(task), 'time'], rows, colors);

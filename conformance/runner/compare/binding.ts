@@ -4,6 +4,7 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/index.ts';
+import type { Wide, WideModel } from '../wide/types.ts';
 import type { ActionOf } from './cast.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
 import type { Waiting } from './waiting.ts';
@@ -156,6 +157,8 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
   /** The path of the specification, relative to the root of the package. */
   readonly spec: string;
   readonly models: readonly BoundModel[];
+  /** Tests beyond those models, with far runs and generated states. */
+  readonly wide?: Wide<S, A> | undefined;
   /** Builds the system from the code. `constant` reads the model's constants, so that bounds are written only in the configuration. */
   code(constant: (name: string) => Plain): CodeModel<S, A>;
   refinement(tla: Tla, constant: (name: string) => Plain): Refinement<S, A, V>;
@@ -167,6 +170,7 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
 
 /** A binding with its type parameters erased, so that different bindings fit in one list. */
 export interface AnyBinding extends Pick<Binding<unknown, Tagged>, 'protocol' | 'part' | 'relation' | 'spec' | 'models'> {
+  readonly wideModels?: readonly WideModel[] | undefined;
   /** The stack trace from the binding's creation, which lets error messages point to its source. */
   readonly madeAt?: string | undefined;
   /** Calls `use` with the fully typed binding. */
@@ -178,7 +182,8 @@ export function anyBinding<S, A extends Tagged, V extends string = string>(bindi
   const { protocol, part, relation, spec, models } = binding;
   // A binding in JavaScript may leave out its source.
   const complete = binding.source === undefined ? { ...binding, source: (name: string) => ({ file: '', name }) } : binding;
-  return { protocol, part, relation, spec, models, madeAt: new Error('here').stack, open: (use) => use(complete) };
+  const wide = binding.wide && { wideModels: binding.wide.models };
+  return { protocol, part, relation, spec, models, ...wide, madeAt: new Error('here').stack, open: (use) => use(complete) };
 }
 
 /** Returns the protocol's name, followed by the part if there is one: `raft`, `raft/step`. */

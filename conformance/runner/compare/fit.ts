@@ -23,7 +23,7 @@ const REQUIRED: Needed = {
   code: ['function', 'the system as code'],
   refinement: ['function', 'the mapping from the code to the variables and actions of the specification'],
 };
-const OPTIONAL: readonly string[] = ['protocol', 'part', 'relation', 'source', 'start'];
+const OPTIONAL: readonly string[] = ['protocol', 'part', 'relation', 'source', 'start', 'wide'];
 
 /** @throws BindingError if a required part is missing or a model has an unknown size */
 export function requireParts(binding: object): void {

@@ -2,6 +2,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
+import type { WideSummary } from '../wide/types.ts';
 import type { UntakenChoice } from './choices.ts';
 import { type Label, STUTTER } from './labels.ts';
 import type { Sameness } from './reached.ts';
@@ -47,6 +48,8 @@ export interface Divergence {
   readonly output?: string;
   /** The path from an initial state to the state where the sides differ. */
   readonly path: readonly PathStep[];
+  /** Set if no path from an initial state is known. `path` then has only the state where the sides differ. */
+  readonly mayBeUnreachable?: true;
   /** The step on which the two sides differ. */
   readonly step: { readonly label: string; readonly action: ActionLabel | undefined } | undefined;
   /** The states that this step leads to in the specification and in the code, as values of the specification's variables. */
@@ -133,6 +136,7 @@ export interface LockstepResult {
   /** The number of states at each depth, starting with the initial states. Absent for random walks. */
   readonly levels?: readonly number[];
   readonly live?: LiveSummary;
+  readonly wide?: WideSummary;
   readonly choices?: readonly UntakenChoice[];
   /** Set by `conform` and `expectLockstep`, as are the following fields. `lockstep` and `walks` check no properties. */
   readonly properties?: PropertySummary;

@@ -160,8 +160,11 @@ export class Sides<S, A extends Tagged> extends Labels {
   private readonly binding: Binding<S, A>;
   private readonly bound: Claims<S, A>;
 
-  /** @throws BindingError if the binding is malformed or does not define exactly the specification's variables */
-  constructor(program: Program, binding: Binding<S, A>) {
+  /**
+   * @param code replaces the binding's code
+   * @throws BindingError if the binding is malformed or does not define exactly the specification's variables
+   */
+  constructor(program: Program, binding: Binding<S, A>, code?: CodeModel<S, A>) {
     super(program);
     const { model } = program;
     this.binding = binding;
@@ -169,7 +172,7 @@ export class Sides<S, A extends Tagged> extends Labels {
     const constant = constantReader(model);
     this.running = binding.start?.(program);
     this.choices = this.running && new Choices(program);
-    this.code = this.running?.code ?? binding.code(constant);
+    this.code = code ?? this.running?.code ?? binding.code(constant);
     const duplicates = new Duplicates<S>();
     const tla = createTla(model.heap, (extra) => duplicates.isFault(extra));
     this.refinement = this.running?.refinement ?? binding.refinement(tla, constant);

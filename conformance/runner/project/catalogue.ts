@@ -5,6 +5,7 @@ import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile } from '../../support/index-node.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
+import type { WideModel } from '../wide/types.ts';
 import { typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
 
@@ -20,14 +21,22 @@ export interface Selected {
   readonly name: string;
   readonly binding: AnyBinding;
   readonly model: BoundModel;
+  /** Set if the model is tested with far runs and generated states, instead of being searched. */
+  readonly wide?: WideModel | undefined;
 }
 
 /**
  * Selects the models with a short or full name, or with one of several names that are separated by commas. Without a name, it selects each binding's
  * default models, or its models for walks if `walking` is set.
+ * @param wide further models, which are all defaults
  */
-export function selectModels(catalogue: Catalogue, asked: string | undefined, walking: boolean): readonly Selected[] {
-  const all = modelsOf(catalogue);
+export function selectModels(
+  catalogue: Catalogue,
+  asked: string | undefined,
+  walking: boolean,
+  wide: readonly Selected[] = [],
+): readonly Selected[] {
+  const all = [...modelsOf(catalogue), ...wide];
   const hasName = (s: Selected, name: string): boolean => s.model.name === name || s.name === name;
   const exists = (name: string): boolean => all.some((s) => hasName(s, name));
   // A model's own name may contain a comma.
@@ -37,7 +46,7 @@ export function selectModels(catalogue: Catalogue, asked: string | undefined, wa
     const own = all.filter((s) => s.binding === binding);
     if (asked !== undefined) return own.filter((s) => names.some((name) => hasName(s, name)));
     const large = walking ? own.filter((s) => s.model.size === 'walks') : [];
-    return large.length > 0 ? large : own.filter((s) => isDefault(s.model));
+    return large.length > 0 ? large : own.filter((s) => isDefault(s.model) || s.wide !== undefined);
   });
   if (selected.length > 0 && missing === undefined) return selected;
   if (all.length === 0 && catalogue.bindings.some(isTraceBinding))
@@ -53,12 +62,15 @@ export function modelsOf(catalogue: Catalogue): readonly Selected[] {
 }
 
 /** The value of `--model` that selects only this model: its short name if that is unique, and otherwise its full name. */
-export function unambiguous(catalogue: Catalogue, { model, name }: Selected): string {
+export function unambiguous(catalogue: Catalogue, { model, name, wide }: Selected): string {
+  if (wide !== undefined) return name;
   return modelsOf(catalogue).filter((s) => s.model.name === model.name).length > 1 ? name : model.name;
 }
 
 /** The number of states that the manifest records for a model, or a guess from the model's size. */
-export function expectedStates(catalogue: Catalogue, { binding, model }: Selected): number {
+export function expectedStates(catalogue: Catalogue, { binding, model, wide }: Selected): number {
+  // A wide model takes about as long as a search of this many states.
+  if (wide !== undefined) return 30_000;
   // A state of a walk costs about as much as five states of a small model.
   if (model.walks !== undefined) return 5 * model.walks.count * model.walks.depth;
   const guess = { small: 1e4, default: 1e5, large: 1e6, walks: 1e6 }[model.size] ?? 1e5;

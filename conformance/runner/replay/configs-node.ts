@@ -25,6 +25,7 @@ import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts'
 import { unusedParts } from '../project/keywords.ts';
 import { refuseMisspelledOverrides } from '../project/overrides.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
+import { unbounded, wideConfig } from '../wide/models-node.ts';
 import type { Configured } from './model.ts';
 
 /** The configurations of one binding. */
@@ -54,10 +55,16 @@ export class Configs {
   /** One of the binding's own models. @throws TlaError */
   listed(selected: Selected): Configured {
     const config = this.pathOf(selected.model.config);
-    const model = selected.model === this.first.model ? this.base : this.build(this.base.module, this.read(config), new Heap());
+    const model = this.modelOf(selected, this.read(config));
     refuseMisspelledOverrides(model, this.read(config).source);
     const unused = unusedParts(this.read(config), 'replay');
     return { selected, spec: this.files.spec.path, root: this.files.spec.path, config, model, unused, changes: [], changed: undefined };
+  }
+
+  private modelOf({ model, wide }: Selected, config: Config): Model {
+    if (wide !== undefined)
+      return unbounded(this.build(this.base.module, parseConfig(wideConfig(config.source, wide.constants)), new Heap()));
+    return model === this.first.model ? this.base : this.build(this.base.module, config, new Heap());
   }
 
   /** The model of a configuration that the user named. @throws TlaError */

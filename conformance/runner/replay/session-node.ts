@@ -11,8 +11,9 @@ import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { Values } from '../adapters/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { withPlaces } from '../project/binding-errors.ts';
-import { type Catalogue, modelsOf, type Selected, selectModels } from '../project/catalogue.ts';
+import { type Catalogue, modelsOf, type Selected } from '../project/catalogue.ts';
 import { settingsOf } from '../project/subject.ts';
+import { selectWithWide } from '../wide/models-node.ts';
 import { Configs } from './configs-node.ts';
 import type { Fit } from './follow.ts';
 import type { NamedTrace, ReplayResult } from './index.ts';
@@ -67,7 +68,7 @@ export class Session {
     const session = new Session(wanted, warn);
     // A model with its own module is tried only by name, because the models of a binding share one parsed specification.
     const usual = modelsOf(catalogue).filter((selected) => selected.model.spec === undefined);
-    const all = model === undefined ? defaultsFirst(usual) : selectModels(catalogue, model, false);
+    const all = model === undefined ? defaultsFirst(usual) : selectWithWide(catalogue, model, 'replay');
     for (const binding of catalogue.bindings) {
       const own = all.filter((selected) => selected.binding === binding);
       if (own[0] !== undefined && isReplayed(binding, all)) session.add(await Configs.open(catalogue, own[0], cwd), own);

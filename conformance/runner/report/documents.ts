@@ -18,6 +18,8 @@ export interface DivergenceDocument {
   readonly output?: string;
   /** The labels of the steps from an initial state to the state where the sides differ. */
   readonly path: readonly (string | null)[];
+  /** Set if no path to the state is known, as for a generated state. */
+  readonly mayBeUnreachable?: true;
   /** For each step of the path, the location of its action in the specification. */
   readonly pathSources: readonly (string | null)[];
   /** For each step of the path, the changes that it makes. */
@@ -75,6 +77,7 @@ export function divergenceDocument(model: Model, divergence: Divergence, codeSou
     kind: omitted !== undefined ? 'left-out' : rule !== undefined ? 'broken' : kind,
     message,
     path: path.slice(1).map((p) => p.label ?? null),
+    ...(divergence.mayBeUnreachable && { mayBeUnreachable: true }),
     pathSources: path.slice(1).map((p) => definitionOf(model, p.action?.name)),
     pathChanges: path.slice(1).map((p, i) => changesOf(model, path[i]?.values, p.values)),
     state: stateOf(model, here),

@@ -39,13 +39,15 @@ export interface ReportPlaces {
   readonly shortest: boolean;
 }
 
+const UNREACHABLE = 'In this state, which may be unreachable:';
+
 /** Formats the report of a divergence. */
 export function divergenceText(model: ReportModel, divergence: Divergence, places: ReportPlaces, style: ReportStyle = PLAIN): string {
   const parts = [
     style.heading(sentence(divergence.message)),
     divergence.output?.replace(/^/gm, '  ') ?? '',
-    pathText(model, divergence.path, places.shortest, style),
-    stateText(model, divergence.path.at(-1)?.values, style.label('The state there:')),
+    divergence.mayBeUnreachable ? '' : pathText(model, divergence.path, places.shortest, style),
+    stateText(model, divergence.path.at(-1)?.values, style.label(divergence.mayBeUnreachable ? UNREACHABLE : 'The state there:')),
     ...(divergence.omitted === undefined
       ? [sequenceText(model, divergence, style), outcomeText(model, divergence, style)]
       : omittedText(model, divergence, divergence.omitted, style)),

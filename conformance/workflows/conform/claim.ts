@@ -4,12 +4,13 @@ import { auditText } from '../../runner/index.ts';
 import { type Colors, cachedText } from '../../runner/index-node.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { limitClaims } from './limits.ts';
-import { type ConformReport, type KitReport, type ModelReport, type Task, violationOf } from './model-report.ts';
+import { type ConformReport, isWide, type KitReport, type ModelReport, type Task, violationOf } from './model-report.ts';
+import { beyondText, wideText } from './wide-claim.ts';
 
 /** The word for a model's verdict. A live system that leaves out choices of the specification only refines it. */
 export function wordOf({ relation, result, tracesOnly }: ModelReport): string {
   if (result.verdict !== 'identical') return result.violation === undefined ? result.verdict : 'violated';
-  if (result.unproved !== undefined || tracesOnly === true) return 'tested';
+  if (result.unproved !== undefined || result.wide !== undefined || tracesOnly === true) return 'tested';
   return result.choices === undefined ? relation : 'refines';
 }
 
@@ -38,7 +39,7 @@ export function claim(report: ConformReport, colors: Colors): string {
   const kits = models.flatMap((m) => (m.kit === undefined ? [] : [`${colors.green(colors.bold('TESTED'))} ${kitText(m, m.kit)}`]));
   const others = models.filter((m) => m.kit === undefined);
   if (kits.length > 0) return [...kits, ...(others.length === 0 ? [] : [claim({ ...report, models: others }, colors)])].join(' ');
-  const all = models.filter((m) => m.walked === undefined);
+  const all = models.filter((m) => m.walked === undefined && !isWide(m));
   const searched = all.filter((m) => wordOf(m) !== 'tested');
   const groups = [
     searched.filter((m) => wordOf(m) === 'identical'),
@@ -54,7 +55,14 @@ export function claim(report: ConformReport, colors: Colors): string {
   });
   const walked = models.filter((m) => m.walked !== undefined);
   const audited = auditText(...models.map(({ result }) => result.audit));
-  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...limitClaims(report), audited, bounds].join(' ');
+  const wide = models.filter(isWide);
+  const tested = [
+    ...(wide.length === models.length ? [colors.green(colors.bold('TESTED'))] : []),
+    ...(walked.length === 0 ? [] : [walkedText(walked)]),
+    ...(wide.length === 0 ? [] : [`${wideText(wide, namesOf(wide, 'wide model'))}${oneWayText(wide)}`]),
+    ...beyondText(models),
+  ];
+  return [...shown, ...tested, ...limitClaims(report), audited, bounds].join(' ');
 }
 
 const KIT_COUNTS: Readonly<Record<string, string>> = {
@@ -113,9 +121,9 @@ function boundsOf(models: readonly ModelReport[]): string {
 }
 
 /** Lists the names of a few models. For many models, it counts them by binding. */
-function namesOf(models: readonly ModelReport[]): string {
+function namesOf(models: readonly ModelReport[], noun: string = 'model'): string {
   if (models.length <= MAX_LISTED_MODELS) return models.map((m) => m.name).join(', ');
-  return [...groupBy(models, (m) => m.binding)].map(([title, own]) => `${title} (${counted(own.length, 'model')})`).join(', ');
+  return [...groupBy(models, (m) => m.binding)].map(([title, own]) => `${title} (${counted(own.length, noun)})`).join(', ');
 }
 
 export function total(models: readonly ModelReport[], f: (r: ModelReport['result']) => number): string {
@@ -132,6 +140,7 @@ function shownText({ relation, tracesOnly, result: { oneWay, choices } }: ModelR
   const unproved = [...new Set(models.flatMap(({ result }) => result.unproved ?? []))].join(', and ');
   switch (task.mode) {
     case 'exhaustive':
+    case 'wide':
       if (unproved !== '')
         return `Tested, not proved, for ${names}: no difference in ${states} states and ${steps} transitions, but ${unproved}.${limit}`;
       if (choices !== undefined && !composite)

@@ -16,7 +16,7 @@ import {
   type TraceStep,
 } from '../../runner/index-node.ts';
 import { claim, wordOf } from './claim.ts';
-import { type ConformReport, detailsOf, type ModelReport } from './model-report.ts';
+import { type ConformReport, DIFFERS_BEYOND, detailsOf, type ModelReport } from './model-report.ts';
 
 /** Converts a report to findings. @param coverageRequired the coverage below which the run fails */
 export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {
@@ -24,6 +24,7 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   const findings = [
     ...report.models.map(modelFinding),
     ...report.models.flatMap(warningFindings),
+    ...report.models.flatMap(beyondFindings),
     ...unreadFindings(report),
     ...bindings.flatMap((binding) => actionFindings(report, binding)),
     ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
@@ -79,6 +80,18 @@ function warningFindings(model: ModelReport): readonly Finding[] {
   );
 }
 
+function beyondFindings(model: ModelReport): readonly Finding[] {
+  const { divergence, details = '' } = model.beyond ?? {};
+  if (divergence === undefined) return [];
+  const of = { suite: model.binding, name: `${model.name}, beyond the constraints`, seconds: 0 };
+  const problem = {
+    message: DIFFERS_BEYOND,
+    details: stripVTControlCharacters(details).trimEnd(),
+    places: placesOf(divergence, specOf(model)),
+  };
+  return [problemFinding(of, 'noted', { rule: 'divergence', ...problem })];
+}
+
 function unreadFindings({ task }: ConformReport): readonly Finding[] {
   const unread = task.mode === 'replay' ? task.leftOut.filter(({ holdsTrace }) => holdsTrace) : [];
   return unread.map(({ path, reason }) =>
@@ -99,10 +112,17 @@ function placesOf({ codeSource, specSource }: DivergenceDocument, otherwise: rea
 }
 
 /** The steps of a divergence, each with its location. The initial state gets the location `whole`. */
-function stepsOf({ path, pathSources, step, specSource }: DivergenceDocument, whole: Place | undefined): readonly TraceStep[] {
+function stepsOf(
+  { path, pathSources, step, specSource, mayBeUnreachable }: DivergenceDocument,
+  whole: Place | undefined,
+): readonly TraceStep[] {
   const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? parsePlace(text) : undefined);
   const taken = path.map((label, i): TraceStep => ({ label: label ?? 'an internal step of the code', place: at(pathSources[i]) }));
-  return [{ label: 'initial state', place: whole }, ...taken, ...(step === null ? [] : [{ label: step, place: at(specSource) }])];
+  return [
+    { label: mayBeUnreachable ? 'a state that may be unreachable' : 'initial state', place: whole },
+    ...taken,
+    ...(step === null ? [] : [{ label: step, place: at(specSource) }]),
+  ];
 }
 
 /** Reports the actions that no model took, unless a model of the binding has failed already. */

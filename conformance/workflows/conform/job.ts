@@ -21,7 +21,7 @@ import {
   packageRoot,
   pathsOf,
   type Selected,
-  selectModels,
+  selectWithWide,
   shownPath,
   withPlaces,
 } from '../../runner/index-node.ts';
@@ -32,6 +32,7 @@ import type { Job, ModelReport, Search, Walking } from './model-report.ts';
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
 import { explain, ModelRun, reportOf, type TraceDraft, type Watcher } from './run.ts';
+import { compareWide, lookBeyond } from './wide-job.ts';
 
 /** The result of a job. */
 export interface Outcome {
@@ -63,7 +64,7 @@ export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
   const { argument, cwd, task } = job;
   if (task.mode === 'replay') return replayFiles({ ...job, task }, watcher);
   const catalogue = await catalogueFor(argument, cwd);
-  const selected = selectModels(catalogue, job.model, task.mode === 'simulate')[job.index];
+  const selected = selectWithWide(catalogue, job.model, task.mode)[job.index];
   if (selected === undefined) throw new Error('internal: the models are not those that were selected');
   return compare(catalogue, selected, { ...job, task }, watcher);
 }
@@ -76,10 +77,11 @@ function defaultWalks({ walks }: BoundModel): Walking | undefined {
 export async function compare(
   catalogue: Catalogue,
   selected: Selected,
-  job: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports'> & { readonly task: Search },
+  job: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports' | 'looksBeyond'> & { readonly task: Search },
   watcher: Watcher,
 ): Promise<Outcome> {
   const { argument, cwd, colors, coverage, exports, task: asked } = job;
+  if (asked.mode === 'wide' || selected.wide !== undefined) return compareWide({ ...job, catalogue, selected }, watcher);
   const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
   const task = walked ?? asked;
   if (isRaftBinding(selected.binding) && task.mode === 'simulate') {
@@ -114,5 +116,7 @@ export async function compare(
   }
   const { trace, ...explanation } = explain({ cwd, colors, catalogue, selected, model, argument, task }, found.result);
   const report = { ...reportOf(selected, spec, model, found.result), ...explanation, ...(walked && { walked }) };
-  return { reports: [report], trace, paths: found.paths, cut: found.result.message === INTERRUPTED };
+  const beyond =
+    job.looksBeyond === true && !isShipped ? await lookBeyond({ ...job, catalogue, selected, model }, found.result, watcher) : undefined;
+  return { reports: [{ ...report, ...(beyond && { beyond }) }], trace, paths: found.paths, cut: found.result.message === INTERRUPTED };
 }

@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type LockstepProgress, pathsFile } from '../../runner/index.ts';
-import { type Catalogue, expectedStates, isChild, loadInputs, pathsOf, selectModels } from '../../runner/index-node.ts';
+import { type Catalogue, expectedStates, isChild, loadInputs, pathsOf, selectWithWide } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import { buildInputs, type CacheEntry, type Inputs, type ResultCache, shellLine, writeWhole } from '../../support/index-node.ts';
 import type { Outcome } from './job.ts';
@@ -107,7 +107,7 @@ export async function cacheEntries(
   code: Inputs | undefined,
 ): Promise<readonly CacheEntry<StoredModel>[]> {
   const { cwd } = cache;
-  const selected = jobs[0] === undefined ? [] : selectModels(catalogue, jobs[0].model, jobs[0].task.mode === 'simulate');
+  const selected = jobs[0] === undefined ? [] : selectWithWide(catalogue, jobs[0].model, jobs[0].task.mode);
   const entryOf = async ({ index, name, task, coverage }: Job): Promise<CacheEntry<StoredModel>> => {
     const one = selected[index];
     if (typeof code === 'string') return cache.entry(name, code);
@@ -115,7 +115,7 @@ export async function cacheEntries(
     const { spec, config } = pathsOf(catalogue, one, cwd);
     if (selected.some((other) => other !== one && other.name === name)) return cache.entry(name, `two models are named ${name}`);
     // The absolute path tells a shipped model, whose properties are not evaluated, from a copy.
-    const options = ['conform', name, task, coverage, resolve(cwd, config)];
+    const options = ['conform', name, task, coverage, resolve(cwd, config), one.wide];
     const own = code === undefined ? [buildInputs(cwd, one.binding.protocol)] : [buildInputs(cwd), code];
     return cache.entry(options, ...own, await loadInputs(cwd, spec, config));
   };
@@ -139,8 +139,8 @@ function writePaths(cwd: string, file: string, outcomes: Outcomes, observer: Obs
 export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readonly number[] {
   const [first] = jobs;
   const order = jobs.map((_, i) => i);
-  if (first === undefined || first.task.mode !== 'exhaustive') return order;
-  const states = selectModels(catalogue, first.model, false).map((s) => expectedStates(catalogue, s));
+  if (first === undefined || first.task.mode === 'simulate' || first.task.mode === 'replay') return order;
+  const states = selectWithWide(catalogue, first.model, first.task.mode).map((s) => expectedStates(catalogue, s));
   return order.sort((a, b) => (states[b] ?? 0) - (states[a] ?? 0));
 }
 

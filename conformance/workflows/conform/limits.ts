@@ -13,7 +13,7 @@ export function limitClaims({ models, outside = [], task }: ConformReport): read
   const checked = all(({ properties }) => properties?.checked).filter((name) => !notChecked.includes(name));
   // The claim for a search already gives these reasons.
   const doubts = models.flatMap(({ walked, result }) =>
-    task.mode === 'exhaustive' && walked === undefined ? [] : (result.unproved ?? []),
+    task.mode === 'exhaustive' && walked === undefined && result.wide === undefined ? [] : (result.unproved ?? []),
   );
   const isKeyTrusted = models.some(({ result }) => result.live !== undefined && result.complete);
   const key = isKeyTrusted ? ['the proof assumes that the key identifies all state, and that there is none outside the system'] : [];
@@ -36,7 +36,7 @@ function list(title: string, items: readonly string[], separator: string = ', ')
   return items.length === 0 ? [] : [`${title}: ${items.join(separator)}.`];
 }
 
-function some(title: string, items: readonly string[]): readonly string[] {
+export function some(title: string, items: readonly string[]): readonly string[] {
   const more = items.length - MAX_NAMES;
   return list(title, more > 1 ? [...items.slice(0, MAX_NAMES), `and ${more} more`] : items);
 }

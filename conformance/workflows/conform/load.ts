@@ -6,12 +6,13 @@ import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { raftBinding } from '../../clusters/index.ts';
 import { requireParts, titleOf } from '../../runner/index.ts';
-import { bindingsIn, type Catalogue, importBindings, modelsOf, packageRoot } from '../../runner/index-node.ts';
+import { bindingsIn, type Catalogue, importBindings, modelsOf, packageRoot, wideModelsOf } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export function isOwnModel(name: string | undefined): boolean {
-  return modelsOf({ bindings, root: '' }).some((model) => model.name === name);
+  const catalogue = { bindings, root: '' };
+  return [...modelsOf(catalogue), ...wideModelsOf(catalogue)].some((model) => model.name === name);
 }
 
 /** Whether an argument has the extension of a file of bindings. */

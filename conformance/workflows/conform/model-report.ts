@@ -15,7 +15,13 @@ interface Audited {
 export type Task = Search | Replaying;
 
 /** A task that explores the model itself, and needs no traces. */
-export type Search = (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined }) | Walking;
+export type Search = (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined }) | Walking | Widening;
+
+/** Tests only wide models. An exhaustive run tests them too, with the default seed. */
+export interface Widening extends Audited {
+  readonly mode: 'wide';
+  readonly seed: number;
+}
 
 export interface Walking extends Audited {
   readonly mode: 'simulate';
@@ -49,6 +55,8 @@ export interface Job {
   readonly coverage: Counted;
   readonly cwd: string;
   readonly colors: boolean;
+  /** Whether to try far runs beyond the constraints of a binding that has no wide models. */
+  readonly looksBeyond?: boolean;
   /** Whether to return the paths for `--export`. */
   readonly exports?: boolean;
 }
@@ -88,6 +96,8 @@ export interface ModelReport {
   readonly result: Omit<LockstepResult, 'divergence'>;
   /** Set if this model was checked along its default walks, in a run that searches the other models exhaustively. */
   readonly walked?: Walking | undefined;
+  /** What far runs found beyond the constraints of a binding that has no wide models. It never affects the verdict. */
+  readonly beyond?: Beyond | undefined;
   /** Set if the code was compared with the states of traces, and no specification was evaluated. */
   readonly tracesOnly?: true;
   /** A sentence that lists the bounds of the model. */
@@ -104,6 +114,12 @@ export interface ModelReport {
   readonly cached?: true | undefined;
 }
 
+export interface Beyond {
+  readonly divergence: DivergenceDocument | undefined;
+  /** The text report of the divergence, or an empty string. */
+  readonly details: string;
+}
+
 /** What a binding of the Raft kit adds to its report. */
 export interface KitReport {
   readonly level: Kit['level'];
@@ -115,9 +131,13 @@ export interface KitReport {
   readonly assumption?: string | undefined;
 }
 
-/** The text of each warning of the Raft kit. */
-export function warningsOf({ name, kit }: ModelReport): readonly string[] {
-  return (kit?.warnings ?? []).map(({ message, details }) => `${name}: ${message}.\n${details}`);
+/** The warning about a difference beyond the constraints. */
+export const DIFFERS_BEYOND = 'specification and code differ beyond the constraints. To fail on that, add a wide model to the binding';
+
+/** The text of each warning of the Raft kit or of far runs. */
+export function warningsOf({ name, kit, beyond }: ModelReport): readonly string[] {
+  const far = beyond?.divergence === undefined ? [] : [{ message: DIFFERS_BEYOND, details: beyond.details }];
+  return [...(kit?.warnings ?? []), ...far].map(({ message, details }) => `${name}: ${message}.\n${details}`);
 }
 
 /** The result for one trace. */
@@ -181,10 +201,15 @@ export function violationOf({ verdict, models }: ConformReport): LockstepResult[
   return verdict === 'incomplete' ? models.find((m) => m.result.violation !== undefined)?.result.violation : undefined;
 }
 
-/** The actions that no model of their binding took. */
+export function isWide({ result }: ModelReport): boolean {
+  return result.wide !== undefined;
+}
+
+/** The actions that no model of their binding took. A generated state may be unreachable, so wide models count only if there are no others. */
 export function neverTaken(models: readonly ModelReport[]): readonly string[] {
   const out: string[] = [];
-  for (const [binding, own] of groupBy(models, (m) => m.binding)) {
+  for (const [binding, all] of groupBy(models, (m) => m.binding)) {
+    const own = all.every(isWide) ? all : all.filter((m) => !isWide(m));
     const names = new Set(own.flatMap((m) => [...m.result.actions.keys()]));
     for (const name of names) if (own.every((m) => (m.result.actions.get(name) ?? 0) === 0)) out.push(`${binding}: ${name}`);
   }

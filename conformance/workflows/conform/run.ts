@@ -75,7 +75,7 @@ import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { Inspection } from './inspection.ts';
-import type { ModelReport, Search, Task } from './model-report.ts';
+import type { ModelReport, Search, Task, Widening } from './model-report.ts';
 /** The message of a result when memory has run out. */
 export const OUT_OF_MEMORY = 'out of memory';
 
@@ -91,7 +91,7 @@ const MANY_STATES = 30_000;
 
 /** How to run a model. */
 interface RunOptions extends Pick<WalkOptions, 'rare'> {
-  readonly task: Search;
+  readonly task: Exclude<Search, Widening>;
   readonly coverage: Counted;
   /** An estimate of the model's size. */
   readonly states: number;
@@ -265,7 +265,7 @@ export function explain(context: Context, { divergence, live, violation, message
       ...(codeGuard === undefined ? {} : { codeGuard }),
       ...(explorer === undefined ? {} : { explorer }),
     },
-    trace: task.mode === 'replay' ? undefined : draftOf(context, divergence),
+    trace: task.mode === 'replay' || divergence.mayBeUnreachable ? undefined : draftOf(context, divergence),
     way: wayOf(context.model, divergence),
   };
 }

@@ -7,12 +7,20 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
 import { withSchedule } from '../../clusters/index.ts';
 import type { AnyBinding, Binding } from '../../runner/index.ts';
-import { colorsFor, problemsOf, protocolCoverage, selectModels } from '../../runner/index-node.ts';
+import { colorsFor, problemsOf, protocolCoverage, selectWithWide } from '../../runner/index-node.ts';
 import { anySeed, DEPTH, sumOf } from '../../support/index.ts';
 import { claim } from '../conform/claim.ts';
 import { conformReport } from '../conform/findings.ts';
 import { compare } from '../conform/job.ts';
-import { type ConformReport, type ModelReport, neverTaken, overallVerdict, type Search, warningsOf } from '../conform/model-report.ts';
+import {
+  type ConformReport,
+  isWide,
+  type ModelReport,
+  neverTaken,
+  overallVerdict,
+  type Search,
+  warningsOf,
+} from '../conform/model-report.ts';
 import { catalogueOf } from './replay.ts';
 
 export { type LeftOut, readTraces, type TraceInFile } from '../../engines/index-node.ts';
@@ -21,7 +29,7 @@ export { expectRefusal, expectReplay, type Refusal, type ReplayOptions, replayTe
 
 /** The options of `expectLockstep`. */
 export interface ExpectOptions {
-  /** The name of one model. By default, all models of size `default` are checked. */
+  /** The name of one model. By default, the default models and the wide models are checked. */
   readonly model?: string;
   /** The folder that the binding's paths are relative to. The default is the folder where the tests run. */
   readonly root?: string;
@@ -46,7 +54,7 @@ export interface ExpectOptions {
 export interface Compared {
   readonly states: number;
   readonly transitions: number;
-  /** False if some model was only tested. `claim` then gives the reason. */
+  /** False if some model, other than a wide one, was only tested. `claim` then gives the reason. */
   readonly proved?: boolean;
   /** A sentence that states the result and its bounds. */
   readonly claim: string;
@@ -67,7 +75,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   const models: ModelReport[] = [];
   const warnings = new Set<string>();
   try {
-    for (const selected of selectModels(catalogue, options.model, task.mode === 'simulate')) {
+    for (const selected of selectWithWide(catalogue, options.model, task.mode)) {
       const asked = { argument: binding.protocol, cwd: process.cwd(), colors: false, coverage: coverage === 'guards', task };
       const { reports } = await compare(catalogue, selected, asked, { warn: (text) => warnings.add(text), progress: () => {} });
       models.push(...reports);
@@ -82,7 +90,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     task,
     never,
     outside: coverage === 'none' ? neverTaken(models) : [],
-    coverage: coverage === 'guards' ? protocolCoverage(models) : undefined,
+    coverage: coverage === 'guards' ? protocolCoverage(models.filter((m) => !isWide(m))) : undefined,
     command: '',
   };
   const problem = problemText(report);
@@ -93,7 +101,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   return {
     states: sumOf(models, (m) => m.result.states),
     transitions: sumOf(models, (m) => m.result.transitions),
-    proved: models.every((m) => m.result.complete),
+    proved: models.some((m) => !isWide(m)) && models.every((m) => m.result.complete || isWide(m)),
     claim: claim(report, colorsFor(false)),
   };
 }

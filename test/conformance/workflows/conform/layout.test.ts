@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { initialLayout, type Model } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Binding, LockstepResult, Relation } from '../../../../conformance/runner/index.ts';
-import type { Search } from '../../../../conformance/workflows/conform/model-report.ts';
+import type { Search, Widening } from '../../../../conformance/workflows/conform/model-report.ts';
 import { ModelRun } from '../../../../conformance/workflows/conform/run.ts';
 
 const INIT = 'x = 0 /\\ y = 4 /\\ sent = {} /\\ grows = [k \\in {0} |-> 0] /\\ fixed = grows';
@@ -23,7 +23,7 @@ type State = Readonly<Record<'x' | 'y', number> & Record<'sent' | 'grows' | 'fix
 type Change = (to: State, from: State) => State;
 
 /** Checks correct code, except that `change` replaces the result of its last step. */
-function resultOf(relation: Relation, task: Search, change: Change): LockstepResult {
+function resultOf(relation: Relation, task: Exclude<Search, Widening>, change: Change): LockstepResult {
   const next = (s: State): State | undefined => {
     const to = { ...s, x: s.x + 1, y: s.y - 1, sent: [...s.sent, s.x], grows: s.x < 2 ? [0] : [0, 1] };
     return s.x < 3 ? to : s.x === 3 ? change(to, s) : undefined;

@@ -1,0 +1,123 @@
+/** Compares the sides in single states, and keeps the counts of a wide model. */
+import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
+import { type Program, TlaError, usageError } from '../../checker/index.ts';
+import type { Binding } from '../compare/binding.ts';
+import { divergenceAfter } from '../compare/divergence.ts';
+import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
+import { BindingError } from '../compare/misfit.ts';
+import { type PairCheck, pairCheck } from '../compare/pair.ts';
+import { type Divergence, Tally } from '../compare/result.ts';
+import { type Pair, Sides } from '../compare/sides.ts';
+import { constantReader } from '../compare/tla.ts';
+import type { Run } from './far-run.ts';
+import type { Moves } from './moves.ts';
+import { Sizes } from './reach.ts';
+
+/** Progress is reported after this many comparisons. */
+const PROGRESS_EVERY = 16;
+
+/** `undefined` means that the specification or the binding cannot be evaluated in the state. */
+export type Outcome = 'same' | 'different' | 'undefined';
+
+export class Comparer<S, A extends Tagged> {
+  readonly sides: Sides<S, A>;
+  readonly tally: Tally<S, A>;
+  readonly sizes: Sizes;
+  /** The errors of the tested states that could not be compared. */
+  readonly errors: TlaError[] = [];
+  /** The number of tested states in which the sides agree. */
+  states = 0;
+  /** Returns a new copy of the code, which shares no caches with the others. */
+  readonly freshCode: () => CodeModel<S, A>;
+  private code: CodeModel<S, A>;
+  private readonly comparison: PairCheck<S, A>;
+  private readonly onProgress: LockstepOptions['onProgress'];
+  private readonly onPair: OnPair<S, A> | undefined;
+  private comparisons = 0;
+
+  constructor(program: Program, binding: Binding<S, A>, onProgress: LockstepOptions['onProgress'], onPair: OnPair<S, A> | undefined) {
+    this.onProgress = onProgress;
+    this.onPair = onPair;
+    this.freshCode = () => binding.code(constantReader(program.model));
+    this.code = this.freshCode();
+    const replaceable: CodeModel<S, A> = {
+      init: () => this.code.init(),
+      actions: (state) => this.code.actions(state),
+      next: (state, action) => this.code.next(state, action),
+    };
+    this.sides = new Sides(program, binding, replaceable);
+    this.comparison = pairCheck(this.sides);
+    this.tally = new Tally(this.sides);
+    this.sizes = new Sizes(program.model);
+  }
+
+  /** Compares the sides in a state, and counts it. */
+  test(state: S): Outcome {
+    const { sides, comparison, tally } = this;
+    const found = this.compare(() => sides.pair(state));
+    if (found instanceof TlaError) {
+      this.errors.push(found);
+      return 'undefined';
+    }
+    if (!found.agrees) return 'different';
+    const { pair } = found;
+    const { successors, transitions } = comparison;
+    this.states += 1;
+    tally.transitions += transitions;
+    for (const c of successors) tally.add(c);
+    this.sizes.add(pair.values);
+    // The assumptions are checked at the depth 1, so only the first state has it.
+    this.onPair?.(pair, () => [pair], { sides, successors, depth: Math.min(this.states, 2) });
+    return 'same';
+  }
+
+  /** Compares the sides in a state that may have been compared before, and counts nothing. */
+  differsIn(state: S): boolean {
+    const found = this.compareAgain(() => this.sides.pair(state));
+    return !(found instanceof TlaError || found.agrees);
+  }
+
+  /** Reports the difference in a state to which no path is known. */
+  differenceIn(state: S): Divergence {
+    const found = this.compareAgain(() => this.sides.pair(state));
+    if (found instanceof TlaError || found.agrees)
+      throw usageError('The code is not deterministic: a difference did not occur when the same state was compared again');
+    return { ...divergenceAfter(this.sides, found.pair, [found.pair], this.comparison), mayBeUnreachable: true };
+  }
+
+  /** Compares every state of a run, so that the specification confirms the path to the first difference. A lost message breaks the path. */
+  firstDifference({ states, actions }: Run<S, A>, moves: Moves): Divergence | undefined {
+    const { sides, comparison } = this;
+    const path: Pair<S>[] = [];
+    let isBroken = false;
+    for (const [at, state] of states.entries()) {
+      const [action, key] = [actions[at - 1], sides.hash.keyOf(state)];
+      const step = action && comparison.successors.find((c) => `${c.keyA},${c.keyB}` === key && moves.of(c.action) === moves.of(action));
+      isBroken ||= at > 0 && step === undefined;
+      const found = this.compareAgain(() => step ?? sides.pair(state));
+      if (found instanceof TlaError) return undefined;
+      path.push(found.pair);
+      if (!found.agrees) return isBroken ? this.differenceIn(state) : divergenceAfter(sides, found.pair, path, comparison);
+    }
+    return undefined;
+  }
+
+  /** A model may stop offering an action once it has refused it, and a wrong refusal would then go unseen. */
+  private compareAgain(pairOf: () => Pair<S>): ReturnType<typeof this.compare> {
+    this.code = this.freshCode();
+    return this.compare(pairOf);
+  }
+
+  private compare(pairOf: () => Pair<S>): { readonly pair: Pair<S>; readonly agrees: boolean } | TlaError {
+    const { states, tally } = this;
+    if (++this.comparisons % PROGRESS_EVERY === 0)
+      this.onProgress?.({ states, transitions: tally.transitions, depth: 0, queue: 0, seconds: tally.seconds() });
+    try {
+      const pair = pairOf();
+      return { pair, agrees: this.comparison.compare(pair) };
+    } catch (error) {
+      if (error instanceof TlaError && !(error instanceof BindingError)) return error;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Tests a wide model. Each action is a function of a state, so the sides can be compared in any state, and not only in those that a search
+ * reaches. Far runs come first, because their differences come with a run. Every chosen state gets the same comparison as in a search.
+ */
+import type { Tagged } from '../../../src/core/index.ts';
+import { formatLoc, type Program, Random, usageError } from '../../checker/index.ts';
+import { counted } from '../../support/index.ts';
+import type { Binding } from '../compare/binding.ts';
+import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
+import { initialPairs } from '../compare/initial.ts';
+import type { Divergence, LockstepResult } from '../compare/result.ts';
+import type { Pair } from '../compare/sides.ts';
+import { constantReader } from '../compare/tla.ts';
+import { Comparer } from './comparer.ts';
+import { FarRun, type Run } from './far-run.ts';
+import { Moves } from './moves.ts';
+import { RunShrinker } from './shrink-run.ts';
+import { FAR_RUNS, type WideModel } from './types.ts';
+import { Unusual } from './unusual.ts';
+
+const GENERATED_STATES = 1000;
+
+/** One state is compared for this many steps of a far run. Running and comparing then take similar time. */
+const STEPS_PER_COMPARISON = 16;
+
+export interface WideOptions extends Pick<LockstepOptions, 'onProgress' | 'onWarning'>, Pick<WideModel, 'far' | 'generated'> {
+  /** The same seed gives the same states. */
+  readonly seed: number;
+  /**
+   * Makes the test safe for a binding that has not asked for it, whose states may grow without limit. This is then asked before each step,
+   * and every state is compared at once. A state in which the specification is undefined only ends its run.
+   */
+  readonly mayGoOn?: (() => boolean) | undefined;
+}
+
+/** The result is never complete. The program must have the plain layout. @throws TlaError */
+export function testWide<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  options: WideOptions,
+  onPair?: OnPair<S, A>,
+): Promise<LockstepResult> {
+  return new WideTest(binding, options, new Comparer(program, binding, options.onProgress, onPair)).run();
+}
+
+class WideTest<S, A extends Tagged> {
+  private readonly binding: Binding<S, A>;
+  private readonly options: WideOptions;
+  private readonly comparer: Comparer<S, A>;
+  private readonly moves: Moves = new Moves();
+  private readonly unusual: Unusual = new Unusual(this.moves);
+  private runs = 0;
+  private steps = 0;
+  /** The number of states in the longest run. */
+  private depth = 1;
+
+  constructor(binding: Binding<S, A>, options: WideOptions, comparer: Comparer<S, A>) {
+    this.binding = binding;
+    this.options = options;
+    this.comparer = comparer;
+  }
+
+  async run(): Promise<LockstepResult> {
+    const { comparer } = this;
+    const initial = initialPairs(comparer.sides);
+    const inRun = 'divergence' in initial ? initial.divergence : this.farRuns(initial.pairs);
+    const farStates = comparer.states;
+    const divergence = inRun ?? (await this.generatedStates());
+    const { states, tally, sizes } = comparer;
+    const message = divergence === undefined ? (this.errorText() ?? tally.shortfall()) : undefined;
+    const verdict = message === undefined ? 'identical' : 'incomplete';
+    const { runs, steps, depth } = this;
+    const wide = { seed: this.options.seed, runs, steps, farStates, generatedStates: states - farStates, reach: sizes.reach };
+    return tally.result({ verdict: divergence ? 'divergent' : verdict, complete: false, states, depth, divergence, message, wide });
+  }
+
+  /** The test goes on after such an error, because a difference says more. */
+  private errorText(): string | undefined {
+    const { errors } = this.comparer;
+    const [first] = errors;
+    if (first === undefined || this.options.mayGoOn !== undefined) return undefined;
+    const place = first.loc === undefined ? '' : ` (${formatLoc(first.loc)})`;
+    return `${counted(errors.length, 'state')} could not be compared: ${first.message}${place}`;
+  }
+
+  private farRuns(initial: readonly Pair<S>[]): Divergence | undefined {
+    const { far = FAR_RUNS, seed, mayGoOn, onWarning } = this.options;
+    const { comparer, moves } = this;
+    const lose = this.binding.wide?.lose;
+    while (this.runs < far.count && mayGoOn?.() !== false) {
+      const random = Random.forRun(seed, this.runs++);
+      const start = random.pick(initial);
+      if (start === undefined) return undefined;
+      const steps = new FarRun(comparer.freshCode(), moves, random, { ...far, lose }).from(start.state);
+      const run: GrowingRun<S, A> = { states: [start.state], actions: [] };
+      const divergence = mayGoOn === undefined ? this.atUnusualSteps(run, steps, random) : this.atEveryStep(run, steps, mayGoOn);
+      this.steps += run.actions.length;
+      this.depth = Math.max(this.depth, run.states.length);
+      if (divergence !== undefined) return divergence;
+    }
+    const unknown = far.rare?.find((type) => !comparer.sides.actionTypes.includes(type) && !moves.types.has(type));
+    if (unknown !== undefined && far.count > 0) onWarning?.(`far.rare names ${unknown}, which is not an action of this model`);
+    return undefined;
+  }
+
+  private atUnusualSteps(run: GrowingRun<S, A>, steps: Steps<S, A>, random: Random): Divergence | undefined {
+    for (const { action, state } of steps) {
+      run.states.push(state);
+      run.actions.push(action);
+    }
+    const { depth } = this.options.far ?? FAR_RUNS;
+    const chosen = new Set(this.unusual.choose(run, Math.ceil(depth / STEPS_PER_COMPARISON), random));
+    for (const [at, state] of run.states.entries()) {
+      const outcome = chosen.has(at) ? this.comparer.test(state) : 'same';
+      if (outcome === 'same') continue;
+      const upToHere = { states: run.states.slice(0, at + 1), actions: run.actions.slice(0, at) };
+      // The specification may be undefined here because of an earlier wrong step, which was not compared.
+      return outcome === 'different' ? this.shrunk(upToHere, state) : this.comparer.firstDifference(upToHere, this.moves);
+    }
+    return undefined;
+  }
+
+  private atEveryStep(run: GrowingRun<S, A>, steps: Steps<S, A>, mayGoOn: () => boolean): Divergence | undefined {
+    for (const { action, state } of steps) {
+      run.states.push(state);
+      run.actions.push(action);
+      const outcome = this.comparer.test(state);
+      if (outcome === 'different') return this.shrunk(run, state);
+      if (outcome === 'undefined' || !mayGoOn()) break;
+    }
+    return undefined;
+  }
+
+  /** Reports the difference at the end of a run. It has no path if it occurs only after the loss of a message. */
+  private shrunk(run: Run<S, A>, last: S): Divergence {
+    const { comparer, moves } = this;
+    const shrunk = new RunShrinker(comparer.freshCode(), moves, (state: S) => comparer.differsIn(state)).shrunk(run);
+    return (shrunk && comparer.firstDifference(shrunk, moves)) ?? comparer.differenceIn(last);
+  }
+
+  private async generatedStates(): Promise<Divergence | undefined> {
+    const { comparer } = this;
+    const { wide } = this.binding;
+    const { generated: count = wide?.states === undefined ? 0 : GENERATED_STATES, seed } = this.options;
+    if (count === 0) return undefined;
+    if (wide?.states === undefined) throw usageError('A wide model asks for generated states, but the binding has no wide.states');
+    const { drawn, failingState } = await import('./generated.ts');
+    const arbitrary = wide.states({ constant: constantReader(comparer.sides.program.model), code: comparer.freshCode(), drawn });
+    if (typeof arbitrary?.generate !== 'function')
+      throw usageError('wide.states must return a fast-check arbitrary, or the result of drawn');
+    const tests = { passes: (state: S) => comparer.test(state) !== 'different', stillFails: (state: S) => comparer.differsIn(state) };
+    const failing = failingState(arbitrary, { count, seed }, tests);
+    return failing && comparer.differenceIn(failing.state);
+  }
+}
+
+interface GrowingRun<S, A> extends Run<S, A> {
+  readonly states: S[];
+  readonly actions: A[];
+}
+
+type Steps<S, A extends Tagged> = ReturnType<FarRun<S, A>['from']>;
