@@ -4,25 +4,49 @@ import { basicPullRaftBinding } from './basic/pull-raft.ts';
 import { basicRaftBinding } from './basic/raft.ts';
 import { basicPullRaftWide, basicRaftWide } from './basic/wide.ts';
 import { clientBinding } from './client/binding.ts';
+import { clientWide } from './client/wide.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
 import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';
 import { multiPaxosExtendedStepBinding } from './multi-paxos/extended-step.ts';
 import { membersBinding, membersStepBinding } from './multi-paxos/members.ts';
 import { snapshotsBinding, snapshotsStepBinding } from './multi-paxos/snapshots.ts';
 import { multiPaxosStepBinding } from './multi-paxos/step.ts';
+import {
+  membersStepWide,
+  membersWide,
+  multiPaxosExtendedStepWide,
+  multiPaxosExtendedWide,
+  multiPaxosStepWide,
+  multiPaxosWide,
+  snapshotsStepWide,
+  snapshotsWide,
+} from './multi-paxos/wide.ts';
 import { paxosBinding } from './paxos/binding.ts';
+import { paxosWide } from './paxos/wide.ts';
 import { pullRaftArbitersBinding } from './pull-raft/arbiters.ts';
 import { pullRaftBinding } from './pull-raft/binding.ts';
 import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './pull-raft/members.ts';
 import { pullRaftReconfigBinding } from './pull-raft/reconfig.ts';
 import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft/snapshots.ts';
 import { pullRaftStepBinding } from './pull-raft/step.ts';
+import {
+  pullRaftArbitersWide,
+  pullRaftMembersStepWide,
+  pullRaftMembersWide,
+  pullRaftReconfigWide,
+  pullRaftStepWide,
+  pullRaftSyncStepWide,
+  pullRaftSyncWide,
+  pullRaftWide,
+} from './pull-raft/wide.ts';
 import { jointRaftBinding, raftBinding } from './raft/binding.ts';
 import { raftExtendedBinding } from './raft/extended.ts';
 import { raftExtendedStepBinding } from './raft/extended-step.ts';
 import { raftLeaseBinding } from './raft/leases.ts';
 import { jointRaftStepBinding, raftStepBinding } from './raft/step.ts';
+import { raftExtendedStepWide, raftExtendedWide, raftLeaseWide, raftStepWide, raftWide } from './raft/wide.ts';
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
+import { logFileWide, pageStoreWide, raftOnDiskWide } from './storage/wide.ts';
 
 export {
   basicPullRaftBinding,
@@ -58,34 +82,34 @@ export {
 };
 
 export const bindings: readonly AnyBinding[] = [
-  anyBinding(paxosBinding()),
-  anyBinding(multiPaxosBinding()),
-  anyBinding(snapshotsBinding()),
-  anyBinding(multiPaxosStepBinding()),
-  anyBinding(snapshotsStepBinding()),
-  anyBinding(membersBinding()),
-  anyBinding(membersStepBinding()),
-  anyBinding(multiPaxosExtendedBinding()),
-  anyBinding(multiPaxosExtendedStepBinding()),
+  anyBinding({ ...paxosBinding(), wide: paxosWide }),
+  anyBinding({ ...multiPaxosBinding(), wide: multiPaxosWide }),
+  anyBinding({ ...snapshotsBinding(), wide: snapshotsWide }),
+  anyBinding({ ...multiPaxosStepBinding(), wide: multiPaxosStepWide }),
+  anyBinding({ ...snapshotsStepBinding(), wide: snapshotsStepWide }),
+  anyBinding({ ...membersBinding(), wide: membersWide }),
+  anyBinding({ ...membersStepBinding(), wide: membersStepWide }),
+  anyBinding({ ...multiPaxosExtendedBinding(), wide: multiPaxosExtendedWide }),
+  anyBinding({ ...multiPaxosExtendedStepBinding(), wide: multiPaxosExtendedStepWide }),
   anyBinding({ ...basicRaftBinding(), wide: basicRaftWide }),
   anyBinding({ ...basicPullRaftBinding(), wide: basicPullRaftWide }),
-  anyBinding(raftBinding()),
-  anyBinding(raftStepBinding()),
-  anyBinding(raftLeaseBinding()),
-  anyBinding(raftExtendedBinding()),
-  anyBinding(raftExtendedStepBinding()),
-  anyBinding(pullRaftBinding()),
-  anyBinding(pullRaftStepBinding()),
-  anyBinding(pullRaftSyncBinding()),
-  anyBinding(pullRaftSyncStepBinding()),
-  anyBinding(pullRaftMembersBinding()),
-  anyBinding(pullRaftMembersStepBinding()),
-  anyBinding(pullRaftReconfigBinding()),
-  anyBinding(pullRaftArbitersBinding()),
-  anyBinding(clientBinding()),
-  anyBinding(logFileBinding()),
-  anyBinding(pageStoreBinding()),
-  anyBinding(raftOnDiskBinding()),
+  anyBinding({ ...raftBinding(), wide: raftWide }),
+  anyBinding({ ...raftStepBinding(), wide: raftStepWide }),
+  anyBinding({ ...raftLeaseBinding(), wide: raftLeaseWide }),
+  anyBinding({ ...raftExtendedBinding(), wide: raftExtendedWide }),
+  anyBinding({ ...raftExtendedStepBinding(), wide: raftExtendedStepWide }),
+  anyBinding({ ...pullRaftBinding(), wide: pullRaftWide }),
+  anyBinding({ ...pullRaftStepBinding(), wide: pullRaftStepWide }),
+  anyBinding({ ...pullRaftSyncBinding(), wide: pullRaftSyncWide }),
+  anyBinding({ ...pullRaftSyncStepBinding(), wide: pullRaftSyncStepWide }),
+  anyBinding({ ...pullRaftMembersBinding(), wide: pullRaftMembersWide }),
+  anyBinding({ ...pullRaftMembersStepBinding(), wide: pullRaftMembersStepWide }),
+  anyBinding({ ...pullRaftReconfigBinding(), wide: pullRaftReconfigWide }),
+  anyBinding({ ...pullRaftArbitersBinding(), wide: pullRaftArbitersWide }),
+  anyBinding({ ...clientBinding(), wide: clientWide }),
+  anyBinding({ ...logFileBinding(), wide: logFileWide }),
+  anyBinding({ ...pageStoreBinding(), wide: pageStoreWide }),
+  anyBinding({ ...raftOnDiskBinding(), wide: raftOnDiskWide }),
 ];
 
 export type { Variable as ClientVariable } from './client/generated.ts';

@@ -1,5 +1,6 @@
 /** What the wide models of all protocols share: names, numbers near boundaries, related logs, and the messages of a generated state. */
 import { compare, insert, type Model, type System, type Tagged } from '../../../src/core/index.ts';
+import { Random } from '../../checker/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { attempt, groupBy } from '../../support/index.ts';
 
@@ -12,7 +13,7 @@ export function setOf(prefix: string, count: number): string {
   return `{${times(count, (k) => `${prefix}${k + 1}`).join(', ')}}`;
 }
 
-/** A binding's `lose`. */
+/** The function `lose` of a binding whose state is a `System`. */
 export function withoutOld<S extends System<unknown, object>>(state: S, isOld: (message: object) => boolean): S {
   const network = state.network.filter((m) => !isOld(m));
   return network.length === state.network.length ? state : { ...state, network };
@@ -46,8 +47,8 @@ export interface Reign<E> {
 
 export interface Forks<E> {
   readonly leaders: readonly string[];
-  /** The first term is above this one. */
-  readonly after: number;
+  /** Returns the term before the first. */
+  readonly after: () => number;
   readonly entry: (term: number) => E;
 }
 
@@ -59,12 +60,18 @@ export function reigns<E>(draw: Draw, { leaders, after, entry }: Forks<E>): read
   const most = draw.pick([2, 3, 3, 5, 5, 5, 9, 9, 9, 18, 50]);
   const found: Reign<E>[] = [];
   for (let left = 1 + draw.below(6); left > 0; left--) {
-    const term = (found.at(-1)?.term ?? after) + 1 + draw.below(2);
+    const term = (found.at(-1)?.term ?? after()) + 1 + draw.below(2);
     const old = found.at(-1 - draw.below(Math.min(3, found.length)))?.log ?? [];
     const log = [...old.slice(0, upTo(draw, old.length)), ...times(draw.below(most + 1), () => entry(term))];
     found.push({ term, leader: draw.pick(leaders), log });
   }
   return found;
+}
+
+/** The length of the common prefix of two logs from `reigns`, which share the objects of their common entries. */
+export function sharedLength<E>(a: readonly E[], b: readonly E[]): number {
+  const fork = a.findIndex((entry, k) => entry !== b[k]);
+  return fork < 0 ? a.length : fork;
 }
 
 /** Where a server stands among the reigns. */
@@ -83,63 +90,67 @@ export function standing<E>(draw: Draw, all: readonly Reign<E>[], i: string): St
   return { ...reign, log: log.slice(0, upTo(draw, log.length)), leads: false };
 }
 
-type Process = object;
-
-export interface Traffic {
-  /** The number of steps that the code takes. */
-  readonly steps: number;
-  /** Chooses the actions that are worth taking. The default is all. */
-  readonly takes?: (action: Tagged) => boolean;
+export interface Traffic<A> {
+  /** How many steps of each type add their messages, in each state and round. */
+  readonly perType: (type: string) => number;
+  /** The first round sends requests, and each later one delivers the messages of the round before. The default is 2. */
+  readonly rounds?: number;
+  /** Tells the types of actions apart. The default is their `type`. */
+  readonly typeOf?: (action: A) => string;
 }
 
 /**
- * Lets the code send the messages of a generated state. It takes some steps, and prefers the actions that new messages have made possible.
- * The result has all messages of those steps, but its processes are those of the given state, or of an early step. So the network has
- * requests from related logs and the responses to them, and many guards are true or nearly true at once.
+ * Lets the code send the messages of a generated state. Every step starts from one of the given states, and only its messages are kept. So
+ * the network has requests from related logs and the responses to them, and many guards are true or nearly true at once.
+ * @param states the state to return, and then other states that have the same past, whose messages may be stale or premature
  */
-export function withTraffic<S extends System<Process, object>, A extends Tagged>(
+export function withTraffic<S extends System<unknown, object>, A extends Tagged>(
   draw: Draw,
   code: Model<S, A>,
-  start: S,
-  { steps, takes = () => true }: Traffic,
+  states: readonly [S, ...S[]],
+  traffic: Traffic<A>,
 ): S {
-  const rewind = draw.oneIn(2) ? draw.below(steps + 1) : 0;
-  const tried = new Set<A>(code.actions({ ...start, network: [] }));
-  let [state, kept] = [start, start];
-  for (let step = 1; step <= steps; step++) {
-    const offered = [...code.actions(state)].filter(takes);
-    const fresh = draw.oneIn(3) ? [] : offered.filter((action) => !tried.has(action));
-    state = stepAmong(draw, code, state, fresh, tried) ?? stepAmong(draw, code, state, offered, tried) ?? state;
-    if (step <= rewind) kept = state;
-  }
-  return { ...kept, network: [...state.network].sort(compare) };
-}
-
-/** Each attempt draws a type first, so that an action with many parameters does not crowd out the others. */
-const ATTEMPTS = 12;
-
-function stepAmong<S extends System<Process, object>, A extends Tagged>(
-  draw: Draw,
-  code: Model<S, A>,
-  from: S,
-  actions: readonly A[],
-  tried: Set<A>,
-): S | undefined {
-  const byType = groupBy(actions, ({ type }) => type);
-  const groups = [...byType.values()];
-  if (groups.length === 0) return undefined;
-  // Two choices decide the order of all attempts, which keeps the list of choices short and quick to shrink.
-  const [firstType, firstAction] = [draw.below(groups.length), draw.below(256)];
-  for (const group of [...groups.slice(firstType), ...groups.slice(0, firstType)]) {
-    const stride = Math.ceil(group.length / ATTEMPTS);
-    for (let k = 0; k < Math.min(group.length, ATTEMPTS); k++) {
-      const action = group[(firstAction + k * stride) % group.length];
-      // An exception in the code is left to the comparison.
-      const to = action && attempt(() => code.next(from, action));
-      if (action === undefined || to === undefined || (to.processes === from.processes && to.network === from.network)) continue;
-      tried.add(action);
-      return to;
+  const { perType, rounds = 2, typeOf = ({ type }: A) => type } = traffic;
+  const sent = new Set(states[0].network);
+  for (const state of states) {
+    // One choice decides all steps, which keeps the list of choices short and quick to shrink.
+    const random = new Random(draw.below(2 ** 20));
+    let from = state;
+    let known = new Set<A>();
+    for (let round = 0; round < rounds; round++) {
+      const offered = [...code.actions(from)].filter((action) => !known.has(action));
+      const found = [...groupBy(offered, typeOf)].flatMap(([type, actions]) => sentBy(code, from, [...actions], perType(type), random));
+      known = new Set([...known, ...offered]);
+      from = { ...state, network: asNetwork(found.filter((m) => !sent.has(m))) };
+      for (const m of found) sent.add(m);
     }
   }
-  return undefined;
+  return { ...states[0], network: asNetwork([...sent]) };
+}
+
+/** A network is sorted, and has no message twice. */
+export function asNetwork<M>(messages: readonly M[]): readonly M[] {
+  return messages.toSorted(compare).filter((m, k, all) => k === 0 || compare(all[k - 1], m) !== 0);
+}
+
+/** Most actions are disabled, so this many are tried for each step that is wanted. */
+const TRIES_PER_STEP = 8;
+
+function sentBy<S extends System<unknown, object>, A extends Tagged>(
+  code: Model<S, A>,
+  from: S,
+  actions: A[],
+  steps: number,
+  random: Random,
+): readonly object[] {
+  const sent: object[] = [];
+  for (let [tries, taken] = [0, 0]; tries < steps * TRIES_PER_STEP && taken < steps && actions.length > 0; tries++) {
+    const [action] = actions.splice(random.below(actions.length), 1);
+    // An exception in the code is left to the comparison.
+    const network = action && attempt(() => code.next(from, action))?.network;
+    if (network === undefined || network === from.network) continue;
+    taken += 1;
+    sent.push(...network.filter((m) => !from.network.includes(m)));
+  }
+  return sent;
 }

@@ -380,11 +380,14 @@ export class Sides<S, A extends Tagged> extends Labels {
     return label >= 0 && successorsOf(this.program, from.values).every(({ instance }) => this.labelOfInstance[instance] !== label);
   }
 
-  /** Appends the code's successors of a pair to `out`, and its refused actions to `refused`. May overwrite the program's next state. */
-  codeSuccessors(from: Pair<S>, out: CodeSuccessor<S, A>[], mismatches: Mismatch<S, A>[], refused?: A[]): void {
+  /**
+   * Appends the code's successors of a pair to `out`, and its refused actions to `refused`. May overwrite the program's next state.
+   * @param only the actions to try, instead of all
+   */
+  codeSuccessors(from: Pair<S>, out: CodeSuccessor<S, A>[], mismatches: Mismatch<S, A>[], refused?: A[], only?: readonly A[]): void {
     const { code, purity } = this;
     purity.before(from);
-    for (const action of code.actions(from.state)) {
+    for (const action of only ?? code.actions(from.state)) {
       let state: S | undefined;
       let { parts } = from;
       try {

@@ -5,12 +5,13 @@ import type { Binding } from '../compare/binding.ts';
 import { divergenceAfter } from '../compare/divergence.ts';
 import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
 import { BindingError } from '../compare/misfit.ts';
-import { type PairCheck, pairCheck } from '../compare/pair.ts';
+import { type Focus, type PairCheck, pairCheck } from '../compare/pair.ts';
 import { type Divergence, Tally } from '../compare/result.ts';
-import { type Pair, Sides } from '../compare/sides.ts';
+import { actionOf, type Pair, Sides } from '../compare/sides.ts';
 import { constantReader } from '../compare/tla.ts';
 import type { Run } from './far-run.ts';
-import type { Moves } from './moves.ts';
+import { Focuses } from './focus.ts';
+import { Moves } from './moves.ts';
 import { Sizes } from './reach.ts';
 
 /** Progress is reported after this many comparisons. */
@@ -23,6 +24,8 @@ export class Comparer<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   readonly tally: Tally<S, A>;
   readonly sizes: Sizes;
+  readonly moves: Moves = new Moves();
+  readonly focuses: Focuses<S, A>;
   /** The errors of the tested states that could not be compared. */
   readonly errors: TlaError[] = [];
   /** The number of tested states in which the sides agree. */
@@ -34,6 +37,8 @@ export class Comparer<S, A extends Tagged> {
   private readonly onProgress: LockstepOptions['onProgress'];
   private readonly onPair: OnPair<S, A> | undefined;
   private comparisons = 0;
+  /** Finds the steps that are like the first one that differed. Shrinking compares only those. */
+  private suspects: ((state: S) => Focus<A>) | undefined;
 
   constructor(program: Program, binding: Binding<S, A>, onProgress: LockstepOptions['onProgress'], onPair: OnPair<S, A> | undefined) {
     this.onProgress = onProgress;
@@ -48,20 +53,25 @@ export class Comparer<S, A extends Tagged> {
     this.sides = new Sides(program, binding, replaceable);
     this.comparison = pairCheck(this.sides);
     this.tally = new Tally(this.sides);
+    this.focuses = new Focuses(this.sides, this.moves);
     this.sizes = new Sizes(program.model);
   }
 
-  /** Compares the sides in a state, and counts it. */
-  test(state: S): Outcome {
+  /** Compares all steps from a state or those in focus, and counts them. */
+  test(state: S, focus?: Focus<A>): Outcome {
     const { sides, comparison, tally } = this;
-    const found = this.compare(() => sides.pair(state));
+    const found = this.compare(() => sides.pair(state), focus);
     if (found instanceof TlaError) {
       this.errors.push(found);
       return 'undefined';
     }
-    if (!found.agrees) return 'different';
+    if (!found.agrees) {
+      this.suspects = this.likeMismatch();
+      return 'different';
+    }
     const { pair } = found;
     const { successors, transitions } = comparison;
+    if (focus !== undefined) this.focuses.learn(focus, successors);
     this.states += 1;
     tally.transitions += transitions;
     for (const c of successors) tally.add(c);
@@ -71,9 +81,21 @@ export class Comparer<S, A extends Tagged> {
     return 'same';
   }
 
-  /** Compares the sides in a state that may have been compared before, and counts nothing. */
+  private likeMismatch(): typeof this.suspects {
+    const { focuses, moves, sides } = this;
+    const [first] = this.comparison.mismatches;
+    if (first?.kind === 'spec-only') {
+      const name = sides.program.instances[first.instance]?.name ?? '';
+      return (state) => focuses.onName(state, name);
+    }
+    const action = first?.kind === 'broken' && first.rule === 'strangers' ? undefined : first && actionOf(first);
+    return action && ((state) => focuses.on(state, (other) => moves.of(other).kind === moves.of(action).kind));
+  }
+
+  /** True if a state has a difference like the one that `test` has found. */
   differsIn(state: S): boolean {
-    const found = this.compareAgain(() => this.sides.pair(state));
+    this.renewCode();
+    const found = this.compare(() => this.sides.pair(state), this.suspects?.(state));
     return !(found instanceof TlaError || found.agrees);
   }
 
@@ -86,8 +108,8 @@ export class Comparer<S, A extends Tagged> {
   }
 
   /** Compares every state of a run, so that the specification confirms the path to the first difference. A lost message breaks the path. */
-  firstDifference({ states, actions }: Run<S, A>, moves: Moves): Divergence | undefined {
-    const { sides, comparison } = this;
+  firstDifference({ states, actions }: Run<S, A>): Divergence | undefined {
+    const { sides, comparison, moves } = this;
     const path: Pair<S>[] = [];
     let isBroken = false;
     for (const [at, state] of states.entries()) {
@@ -102,19 +124,23 @@ export class Comparer<S, A extends Tagged> {
     return undefined;
   }
 
-  /** A model may stop offering an action once it has refused it, and a wrong refusal would then go unseen. */
-  private compareAgain(pairOf: () => Pair<S>): ReturnType<typeof this.compare> {
+  /** A model may stop offering an action once it has refused it, and a wrong refusal would then not be seen again. */
+  private renewCode(): void {
     this.code = this.freshCode();
+  }
+
+  private compareAgain(pairOf: () => Pair<S>): ReturnType<typeof this.compare> {
+    this.renewCode();
     return this.compare(pairOf);
   }
 
-  private compare(pairOf: () => Pair<S>): { readonly pair: Pair<S>; readonly agrees: boolean } | TlaError {
+  private compare(pairOf: () => Pair<S>, focus?: Focus<A>): { readonly pair: Pair<S>; readonly agrees: boolean } | TlaError {
     const { states, tally } = this;
     if (++this.comparisons % PROGRESS_EVERY === 0)
       this.onProgress?.({ states, transitions: tally.transitions, depth: 0, queue: 0, seconds: tally.seconds() });
     try {
       const pair = pairOf();
-      return { pair, agrees: this.comparison.compare(pair) };
+      return { pair, agrees: this.comparison.compare(pair, focus) };
     } catch (error) {
       if (error instanceof TlaError && !(error instanceof BindingError)) return error;
       throw error;

@@ -3,15 +3,27 @@
  * smaller value comes from the same function, and its parts still fit together.
  */
 import { Arbitrary, type Random, Stream, Value } from 'fast-check';
+import { Random as Seeded } from '../../checker/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import type { Draw } from './types.ts';
 
 /** What fast-check keeps beside a value, to shrink it later. */
 interface Context {
   readonly choices: readonly number[];
-  /** The attempt that led here. Shrinking goes on from there, because the attempts before it have just failed. */
+  /** The number of new values that shrinking has drawn so far. */
+  readonly redrawn: number;
+  /** The edit that led here. Shrinking goes on from there, because the edits before it have just failed. */
   readonly attempt: Attempt | undefined;
 }
+
+/**
+ * An edit changes the meaning of all later choices, so edits alone seldom get from a long log to a short one. Shrinking therefore first
+ * draws this many new values with low choices, and tries those that are much smaller.
+ */
+const REDRAWS = 300;
+/** The first choices of a function usually decide the size of its value, so only those are low. */
+const EARLY = 8;
+const MUCH_SMALLER = 0.9;
 
 /** An edit of the choices from `at` to `at + size`. */
 interface Attempt {
@@ -47,7 +59,12 @@ function* edits(choices: readonly number[], { at, size }: Attempt): Generator<re
   if (block.every((choice) => choice === 0)) return;
   yield replaced(...block.map(() => 0));
   yield replaced();
-  if (size === 1) for (const lower of new Set([Math.floor(first / 2), first - 1])) if (lower > 0) yield replaced(lower);
+  if (size > 1) return;
+  for (const lower of new Set([0, Math.floor(first / 2), first - 1])) {
+    if (lower > 0) yield replaced(lower);
+    // The choice may be the length of a list, whose items come next.
+    yield [...choices.slice(0, at), lower, ...choices.slice(at + 1 + first - lower)];
+  }
 }
 
 /** The order in which shrinking moves: fewer choices, and then lower ones. It ensures that shrinking ends. */
@@ -67,7 +84,7 @@ class Drawn<T> extends Arbitrary<T> {
 
   generate(random: Random): Value<T> {
     const { value, choices } = this.built((n) => random.nextInt(0, n - 1));
-    return new Value(value, { choices, attempt: undefined } satisfies Context);
+    return new Value(value, { choices, redrawn: 0, attempt: undefined } satisfies Context);
   }
 
   canShrinkWithoutContext(_value: unknown): _value is T {
@@ -78,11 +95,19 @@ class Drawn<T> extends Arbitrary<T> {
     return context === undefined ? Stream.nil() : new Stream(this.smaller(typedAs<Context>(context)));
   }
 
-  private *smaller({ choices: old, attempt: last }: Context): Generator<Value<T>> {
+  private *smaller({ choices: old, redrawn, attempt: last }: Context): Generator<Value<T>> {
+    for (let n = redrawn; n < REDRAWS; n++) {
+      const random = Seeded.forRun(1, n);
+      const limit = MUCH_SMALLER * old.length;
+      const { value, choices } = this.built((count, position) =>
+        Math.min(random.below(count), position < EARLY ? random.below(count) : count),
+      );
+      if (choices.length < limit) yield new Value(value, { choices, redrawn: n + 1, attempt: undefined } satisfies Context);
+    }
     for (const attempt of blocks(old.length, last)) {
       for (const edited of edits(old, attempt)) {
         const { value, choices } = this.built((n, position) => Math.min(edited[position] ?? 0, n - 1));
-        if (isSmaller(choices, old)) yield new Value(value, { choices, attempt } satisfies Context);
+        if (isSmaller(choices, old)) yield new Value(value, { choices, redrawn: REDRAWS, attempt } satisfies Context);
       }
     }
   }

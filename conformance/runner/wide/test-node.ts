@@ -1,6 +1,7 @@
 /**
  * Tests a wide model. Each action is a function of a state, so the sides can be compared in any state, and not only in those that a search
- * reaches. Far runs come first, because their differences come with a run. Every chosen state gets the same comparison as in a search.
+ * reaches. Far runs come first, because their differences come with a run. The comparison is the same as in a search,
+ * but it mostly covers only a part of a state's steps.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Program, Random, usageError } from '../../checker/index.ts';
@@ -8,20 +9,22 @@ import { counted } from '../../support/index.ts';
 import type { Binding } from '../compare/binding.ts';
 import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
 import { initialPairs } from '../compare/initial.ts';
+import type { Focus } from '../compare/pair.ts';
 import type { Divergence, LockstepResult } from '../compare/result.ts';
 import type { Pair } from '../compare/sides.ts';
 import { constantReader } from '../compare/tla.ts';
 import { Comparer } from './comparer.ts';
 import { FarRun, type Run } from './far-run.ts';
-import { Moves } from './moves.ts';
 import { RunShrinker } from './shrink-run.ts';
 import { FAR_RUNS, type WideModel } from './types.ts';
 import { Unusual } from './unusual.ts';
 
 const GENERATED_STATES = 1000;
 
-/** One state is compared for this many steps of a far run. Running and comparing then take similar time. */
-const STEPS_PER_COMPARISON = 16;
+/** One in this many steps of a far run is compared. Running and comparing then take similar time. */
+const STEPS_PER_COMPARISON = 4;
+/** One in this many of those comparisons covers the other steps from the state too, because the code may have refused one wrongly. */
+const WHOLE_STATE_ONE_IN = 8;
 
 export interface WideOptions extends Pick<LockstepOptions, 'onProgress' | 'onWarning'>, Pick<WideModel, 'far' | 'generated'> {
   /** The same seed gives the same states. */
@@ -47,8 +50,7 @@ class WideTest<S, A extends Tagged> {
   private readonly binding: Binding<S, A>;
   private readonly options: WideOptions;
   private readonly comparer: Comparer<S, A>;
-  private readonly moves: Moves = new Moves();
-  private readonly unusual: Unusual = new Unusual(this.moves);
+  private readonly unusual: Unusual;
   private runs = 0;
   private steps = 0;
   /** The number of states in the longest run. */
@@ -58,6 +60,7 @@ class WideTest<S, A extends Tagged> {
     this.binding = binding;
     this.options = options;
     this.comparer = comparer;
+    this.unusual = new Unusual(comparer.moves);
   }
 
   async run(): Promise<LockstepResult> {
@@ -85,7 +88,8 @@ class WideTest<S, A extends Tagged> {
 
   private farRuns(initial: readonly Pair<S>[]): Divergence | undefined {
     const { far = FAR_RUNS, seed, mayGoOn, onWarning } = this.options;
-    const { comparer, moves } = this;
+    const { comparer } = this;
+    const { moves } = comparer;
     const lose = this.binding.wide?.lose;
     while (this.runs < far.count && mayGoOn?.() !== false) {
       const random = Random.forRun(seed, this.runs++);
@@ -108,16 +112,27 @@ class WideTest<S, A extends Tagged> {
       run.states.push(state);
       run.actions.push(action);
     }
+    const { comparer } = this;
     const { depth } = this.options.far ?? FAR_RUNS;
-    const chosen = new Set(this.unusual.choose(run, Math.ceil(depth / STEPS_PER_COMPARISON), random));
+    const chosen = this.unusual.choose(run, Math.ceil(depth / STEPS_PER_COMPARISON), random);
     for (const [at, state] of run.states.entries()) {
-      const outcome = chosen.has(at) ? this.comparer.test(state) : 'same';
+      const action = run.actions[at];
+      if (action !== undefined && !chosen.has(at)) continue;
+      // The last state is compared in full, because the run may have ended at a fault.
+      const outcome = comparer.test(state, action && this.focusAt(state, action, random));
       if (outcome === 'same') continue;
       const upToHere = { states: run.states.slice(0, at + 1), actions: run.actions.slice(0, at) };
       // The specification may be undefined here because of an earlier wrong step, which was not compared.
-      return outcome === 'different' ? this.shrunk(upToHere, state) : this.comparer.firstDifference(upToHere, this.moves);
+      return outcome === 'different' ? this.shrunk(upToHere, state) : comparer.firstDifference(upToHere);
     }
     return undefined;
+  }
+
+  private focusAt(state: S, action: A, random: Random): Focus<A> {
+    const { focuses, moves } = this.comparer;
+    if (random.below(WHOLE_STATE_ONE_IN) === 0) return focuses.sample(state, random);
+    const move = moves.of(action);
+    return focuses.on(state, (other) => other.type === action.type && moves.of(other) === move);
   }
 
   private atEveryStep(run: GrowingRun<S, A>, steps: Steps<S, A>, mayGoOn: () => boolean): Divergence | undefined {
@@ -133,9 +148,9 @@ class WideTest<S, A extends Tagged> {
 
   /** Reports the difference at the end of a run. It has no path if it occurs only after the loss of a message. */
   private shrunk(run: Run<S, A>, last: S): Divergence {
-    const { comparer, moves } = this;
-    const shrunk = new RunShrinker(comparer.freshCode(), moves, (state: S) => comparer.differsIn(state)).shrunk(run);
-    return (shrunk && comparer.firstDifference(shrunk, moves)) ?? comparer.differenceIn(last);
+    const { comparer } = this;
+    const shrunk = new RunShrinker(comparer.freshCode(), comparer.moves, (state: S) => comparer.differsIn(state)).shrunk(run);
+    return (shrunk && comparer.firstDifference(shrunk)) ?? comparer.differenceIn(last);
   }
 
   private async generatedStates(): Promise<Divergence | undefined> {
@@ -148,9 +163,26 @@ class WideTest<S, A extends Tagged> {
     const arbitrary = wide.states({ constant: constantReader(comparer.sides.program.model), code: comparer.freshCode(), drawn });
     if (typeof arbitrary?.generate !== 'function')
       throw usageError('wide.states must return a fast-check arbitrary, or the result of drawn');
-    const tests = { passes: (state: S) => comparer.test(state) !== 'different', stillFails: (state: S) => comparer.differsIn(state) };
-    const failing = failingState(arbitrary, { count, seed }, tests);
-    return failing && comparer.differenceIn(failing.state);
+    const random = new Random(seed);
+    const passes = (state: S): boolean => comparer.test(state, comparer.focuses.sample(state, random)) !== 'different';
+    const failing = failingState(arbitrary, { count, seed }, { passes, stillFails: (state) => comparer.differsIn(state) });
+    return failing && comparer.differenceIn(this.withFewMessages(failing.state));
+  }
+
+  /** Removes every message that the difference does not need. */
+  private withFewMessages(given: S): S {
+    const { wide } = this.binding;
+    const messages: object[] = [];
+    wide?.lose?.(given, (message) => {
+      messages.push(message);
+      return false;
+    });
+    let state = given;
+    for (const message of messages) {
+      const smaller = wide?.lose?.(state, (other) => other === message);
+      if (smaller !== undefined && this.comparer.differsIn(smaller)) state = smaller;
+    }
+    return state;
   }
 }
 

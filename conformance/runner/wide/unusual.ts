@@ -31,8 +31,8 @@ export class Unusual {
     this.moves = moves;
   }
 
-  /** Returns the positions of the states before the most unusual steps, in ascending order. The last state is always among them. */
-  choose<S>({ states, actions }: Run<S, Tagged>, count: number, random: Random): readonly number[] {
+  /** Returns the positions of the states before the most unusual steps. */
+  choose<S>({ states, actions }: Run<S, Tagged>, count: number, random: Random): ReadonlySet<number> {
     const scores = actions.map((action, at) => {
       const { kind } = this.moves.of(action);
       const changes = new Set<string>();
@@ -41,8 +41,8 @@ export class Unusual {
       const score = Math.min(this.seen(kind), 1) + this.seen(`${kind} ${[...changes]}`);
       return { at, score: score * (1 + random.below(100)) };
     });
-    const chosen = scores.sort((a, b) => a.score - b.score).slice(0, count - 1);
-    return [...chosen.map(({ at }) => at).sort((a, b) => a - b), actions.length];
+    const chosen = scores.sort((a, b) => a.score - b.score).slice(0, count);
+    return new Set(chosen.map(({ at }) => at));
   }
 
   /** Counts a shape, and returns how often it was seen before. */

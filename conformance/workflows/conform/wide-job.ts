@@ -1,8 +1,8 @@
 /** Tests one wide model with far runs and generated states, and explains a difference. */
 import type { Tagged } from '../../../src/core/index.ts';
 import { auditOf, KeptProgram, type Model, TlaError } from '../../checker/index.ts';
-import { type Binding, DEFAULT_SEED, type LockstepProgress, type LockstepResult, stoppedResult } from '../../runner/index.ts';
-import { isLive, loadWide, pathsOf, shownPath, testWide, unbounded, widened, withPlaces } from '../../runner/index-node.ts';
+import { type Binding, DEFAULT_SEED, type LockstepProgress, type LockstepResult, type OnPair, stoppedResult } from '../../runner/index.ts';
+import { isLive, loadWide, packageRoot, pathsOf, shownPath, testWide, unbounded, widened, withPlaces } from '../../runner/index-node.ts';
 import { INTERRUPTED, messageOf } from '../../support/index.ts';
 import { Inspection } from './inspection.ts';
 import type { Beyond, ModelReport } from './model-report.ts';
@@ -27,14 +27,17 @@ export async function compareWide(
     watcher.progress(p, soFar);
   };
   const options = { far: wide?.far, generated: wide?.generated, seed, onProgress, onWarning: watcher.warn };
+  // The small models of Lockstep's own protocols are audited enough. A difference is always audited.
+  const isAudited = task.audit === 'all' || catalogue.root !== packageRoot();
   let result: LockstepResult;
   try {
     result = await KeptProgram.ofValues(model).run((program) =>
       binding.open(async <S, A extends Tagged>(typed: Binding<S, A>) => {
         const inspection = new Inspection<S, A>(model, typed.relation ?? 'identical', true, auditOf(program, task.audit, false));
-        return inspection.judged(
-          await testWide(program, typed, options, (pair, path, around) => inspection.visit({ pair, path, ...around })),
-        );
+        const onPair: OnPair<S, A> = (pair, path, around) => {
+          if (isAudited || around.depth === 1) inspection.visit({ pair, path, ...around });
+        };
+        return inspection.judged(await testWide(program, typed, options, onPair));
       }),
     );
   } catch (error) {

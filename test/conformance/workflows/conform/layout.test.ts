@@ -56,7 +56,7 @@ test('the guess splits sets and functions, unless Init fails', () => {
   expect(kinds(`${INIT} /\\ fixed[1] = 0`)).toBe('atom,atom,atom,atom,atom');
 });
 
-describe.each<[Relation, Search]>([
+describe.each<[Relation, Exclude<Search, Widening>]>([
   ['identical', { mode: 'exhaustive', maxStates: undefined }],
   ['refines', { mode: 'exhaustive', maxStates: undefined }],
   ['identical', { mode: 'simulate', walks: 1, depth: 9, seed: 1 }],

@@ -1,0 +1,3 @@
+export const logFileWide = undefined;
+export const pageStoreWide = undefined;
+export const raftOnDiskWide = undefined;
