@@ -3,7 +3,7 @@
  *
  * Nearly every check depends on the model checker, so a selection by dependencies would select everything. The gate selects by cost instead:
  *
- * 1. It always runs the checks that find most for their cost: the lists below, the cheapest models, and a sample of the rest.
+ * 1. It always runs the checks that find most for their cost: the lists below, the wide models, the cheapest other models, and a sample of the rest.
  * 2. It spends the rest of its budget on the checks that are nearest to the changes since the last full run, cheapest first.
  *
  * The costs are recorded in costs.json and never read from a clock, so a commit runs the same checks on every host.
@@ -20,7 +20,7 @@ import { checkStep, codeScanning, LANGUAGES, LOCKSTEP, reportingStep, type Selec
 const BUDGET = 0.22;
 
 /** The share of the full run's `conform` that goes to the cheapest models. */
-const CHEAP_MODELS = 0.17;
+const CHEAP_MODELS = 0.05;
 
 /** `check` and `mutate` run one of this many shards. The commit's hash chooses it, so that each shard gets its turn. */
 const SHARDS = 12;
@@ -51,7 +51,7 @@ export interface Repository {
   /** Since the last full run, or `undefined` if the clone lacks its commit. */
   readonly changes: Changes | undefined;
   /** The default models of `conform`. */
-  readonly models: readonly { readonly name: string; readonly binding: string }[];
+  readonly models: readonly { readonly name: string; readonly binding: string; readonly isWide: boolean }[];
   /** The number of commands on each page of the manual that has any. */
   readonly pages: Readonly<Record<string, number>>;
 }
@@ -72,10 +72,10 @@ export interface Gate extends Selection {
   readonly budget: number;
 }
 
-/** The cheapest model of each binding, and then the cheapest of all models. */
-function cheapModels(models: Repository['models'], costs: Costs): ReadonlySet<string> {
+/** Of the models that are not wide, the cheapest of each binding, and then the cheapest of all. */
+function cheapModels(all: Repository['models'], costs: Costs): ReadonlySet<string> {
   const cost = (name: string): number => costOf(costs.models, name);
-  const cheapestFirst = models.toSorted((a, b) => cost(a.name) - cost(b.name));
+  const cheapestFirst = all.filter(({ isWide }) => !isWide).toSorted((a, b) => cost(a.name) - cost(b.name));
   const chosen = new Set([...groupBy(cheapestFirst, ({ binding }) => binding).values()].flatMap(([first]) => first?.name ?? []));
   let left = CHEAP_MODELS * total(costs.models) - sumOf([...chosen], cost);
   for (const { name } of cheapestFirst) {
@@ -94,9 +94,9 @@ function checksOf({ files, models, pages }: Repository, costs: Costs): readonly 
     ...files.filter(isSlowTest).map((name): Check => {
       return { kind: 'test', name, seconds: costOf(costs.tests, name), places: [name], isAlwaysRun: ALWAYS.includes(name) };
     }),
-    ...models.map(({ name }): Check => {
+    ...models.map(({ name, isWide }): Check => {
       const places = ['src', 'conformance/bindings', 'spec'].map((top) => `${top}/${folderOfProtocol(name)}`);
-      return { kind: 'model', name, seconds: costOf(costs.models, name), places, isAlwaysRun: cheap.has(name) };
+      return { kind: 'model', name, seconds: costOf(costs.models, name), places, isAlwaysRun: isWide || cheap.has(name) };
     }),
     ...specifications.map((name): Check => {
       return { kind: 'specification', name, seconds: costOf(costs.specifications, name), places: [name], isAlwaysRun: false };

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
 import { titleOf } from '../../conformance/runner/compare/binding.ts';
-import { selectModels } from '../../conformance/runner/project/catalogue.ts';
+import { selectWithWide } from '../../conformance/runner/wide/models-node.ts';
 import { pageCommands } from '../site/commands.ts';
 import { markdownFiles } from '../site/pages.ts';
 import { changesSince, headOf } from './checkout.ts';
@@ -18,11 +18,12 @@ function commandCount(page: string): number {
 /** @param lastFullRun a commit */
 export function readRepository(root: string, files: readonly string[], lastFullRun: string): Repository {
   const pages = markdownFiles(root).map((path) => [path, commandCount(readFileSync(join(root, path), 'utf8'))] as const);
+  const models = selectWithWide({ bindings, root }, undefined, 'exhaustive');
   return {
     head: headOf(root),
     files,
     changes: changesSince(root, lastFullRun),
-    models: selectModels({ bindings, root }, undefined, false).map(({ name, binding }) => ({ name, binding: titleOf(binding) })),
+    models: models.map(({ name, binding, wide }) => ({ name, binding: titleOf(binding), isWide: wide !== undefined })),
     pages: Object.fromEntries(pages.filter(([, count]) => count > 0)),
   };
 }

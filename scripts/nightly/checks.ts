@@ -61,6 +61,7 @@ export function allChecks(settings: Settings): readonly Check[] {
     ...models.filter(({ name }) => !small.has(name)).map((model) => modelCheck('check', model)),
     ...[...walkModels(), ...guidedModels()].map((model) => propertyWalks(model, settings)),
     ...conformChecks(settings),
+    ...wideChecks(settings),
     ...etcdWalks(settings),
     ...otherRafts(settings),
     ...PROTOCOLS.map((protocol) => simulation(protocol, settings)),
@@ -94,6 +95,14 @@ function conformChecks({ seed, walks }: Settings): readonly Check[] {
       return [{ ...check, seed, args: [...args, '--mode', 'simulate', ...sizes, '--seed', String(seed)] }];
     }),
   );
+}
+
+/** The default run tests the wide models with one seed, so other seeds may show more. */
+function wideChecks({ seed }: Settings): readonly Check[] {
+  return [...new Set(bindings.map(({ protocol }) => protocol))].map((protocol) => {
+    const args = ['conform', protocol, '--mode', 'wide', '--seed', String(seed)];
+    return { part: 'conform', name: `${protocol}/wide`, seed, args, judge: byExitCode };
+  });
 }
 
 /** A step of etcd runs in a child process and is much slower, so etcd gets a tenth of the walks. */

@@ -157,6 +157,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/four-checks.md'],
     ['docs/raft-kit.md'],
     ['docs/pure-bindings.md'],
+    ['docs/wide-models.md'],
     ['docs/races.md'],
     ['docs/other-languages.md', 'Go, Rust and Python'],
     ['docs/replay.md'],

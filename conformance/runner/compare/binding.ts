@@ -4,7 +4,7 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/index.ts';
-import type { Wide, WideModel } from '../wide/types.ts';
+import type { Wide } from '../wide/types.ts';
 import type { ActionOf } from './cast.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
 import type { Waiting } from './waiting.ts';
@@ -170,7 +170,7 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
 
 /** A binding with its type parameters erased, so that different bindings fit in one list. */
 export interface AnyBinding extends Pick<Binding<unknown, Tagged>, 'protocol' | 'part' | 'relation' | 'spec' | 'models'> {
-  readonly wideModels?: readonly WideModel[] | undefined;
+  readonly wide?: Pick<Wide<unknown, Tagged>, 'models'> | undefined;
   /** The stack trace from the binding's creation, which lets error messages point to its source. */
   readonly madeAt?: string | undefined;
   /** Calls `use` with the fully typed binding. */
@@ -179,11 +179,10 @@ export interface AnyBinding extends Pick<Binding<unknown, Tagged>, 'protocol' | 
 
 /** Erases the type parameters of a binding. */
 export function anyBinding<S, A extends Tagged, V extends string = string>(binding: Binding<S, A, V>): AnyBinding {
-  const { protocol, part, relation, spec, models } = binding;
+  const { protocol, part, relation, spec, models, wide } = binding;
   // A binding in JavaScript may leave out its source.
   const complete = binding.source === undefined ? { ...binding, source: (name: string) => ({ file: '', name }) } : binding;
-  const wide = binding.wide && { wideModels: binding.wide.models };
-  return { protocol, part, relation, spec, models, ...wide, madeAt: new Error('here').stack, open: (use) => use(complete) };
+  return { protocol, part, relation, spec, models, ...(wide && { wide }), madeAt: new Error('here').stack, open: (use) => use(complete) };
 }
 
 /** Returns the protocol's name, followed by the part if there is one: `raft`, `raft/step`. */

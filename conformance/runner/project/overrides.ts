@@ -33,7 +33,7 @@ export function withOverrides(config: Source, parts: Overrides, isThere: boolean
   if (!hasOverrides(parts)) return config;
   const said = parseConfig(config);
   const behaviour = behaviourOf(said, parts, isThere);
-  const constants = (parts.constant ?? []).map(constantOf);
+  const constants = (parts.constant ?? []).map((given) => constantOf(given));
   const invariants = [...(parts.inv ?? []), ...(parts.invariant ?? [])];
   const lines = [
     ...behaviour,
@@ -73,11 +73,11 @@ function behaviourOf(said: Config, { init, next, spec }: Overrides, isThere: boo
 }
 
 /** Converts a value of `--constant` to the syntax of a configuration. @throws TlaError `usage` */
-export function constantOf(given: string): { readonly name: string; readonly text: string } {
+export function constantOf(given: string, origin: string = '--constant'): { readonly name: string; readonly text: string } {
   // The spaces are needed because the lexer would read `=-` as one symbol.
   const text = given.replace(/^([^=<]*)=/, '$1 = ');
   const wrong = (why: string): TlaError =>
-    usageError(`--constant needs NAME=VALUE, as in N=3 or 'S={a, b}', not ${JSON.stringify(given)}${why}`);
+    usageError(`${origin} needs NAME=VALUE, as in N=3 or 'S={a, b}', not ${JSON.stringify(given)}${why}`);
   let said: Config;
   try {
     said = parseConfig({ path: '--constant', text: `CONSTANT ${text}` });

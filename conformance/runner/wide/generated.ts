@@ -1,5 +1,7 @@
 /** Tests the states of a binding's arbitrary, and shrinks the first that fails. Only this file and drawn.ts load fast-check. */
 import { type Arbitrary, check, PreconditionFailure, property } from 'fast-check';
+import { usageError } from '../../checker/index.ts';
+import { messageOf } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import type { StateArbitrary } from './types.ts';
 
@@ -36,7 +38,12 @@ export function failingState<S>(
     failing = { state };
     return false;
   };
-  check(property(typedAs<Arbitrary<S>>(arbitrary), holds), { numRuns: count, seed });
+  try {
+    check(property(typedAs<Arbitrary<S>>(arbitrary), holds), { numRuns: count, seed });
+  } catch (error) {
+    // If the generator fails only while it shrinks, the difference still stands.
+    if (failing === undefined) throw usageError(`The generator of wide.states failed: ${messageOf(error)}`);
+  }
   if (thrown !== undefined) throw thrown.error;
   return failing;
 }

@@ -8,11 +8,12 @@ import { type Catalogue, type Selected, selectModels } from '../project/catalogu
 import { loadSharedModel } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';
 import { findSpec } from '../project/spec-files.ts';
+import { validWideModels } from './fit-node.ts';
 import { FAR_RUNS, type WideModel } from './types.ts';
 
 export function wideModelsOf({ bindings }: Catalogue): readonly Selected[] {
   return bindings.flatMap((binding) =>
-    (binding.wideModels ?? []).map((wide): Selected => {
+    validWideModels(binding).map((wide): Selected => {
       const { name, config, spec } = wide;
       return { name: `${titleOf(binding)}/${name}`, binding, model: { name, config, spec, size: 'large' }, wide };
     }),
@@ -32,7 +33,7 @@ export function widened({ model: { name, config, spec, walks }, ...selected }: S
 export function selectWithWide(catalogue: Catalogue, asked: string | undefined, mode: string): readonly Selected[] {
   const selected = selectModels(catalogue, asked, mode === 'simulate', mode === 'simulate' ? [] : wideModelsOf(catalogue));
   if (mode !== 'wide') return selected;
-  const ordinary = selected.filter(({ wide, binding }) => wide === undefined && (asked !== undefined || !binding.wideModels?.length));
+  const ordinary = selected.filter(({ wide, binding }) => wide === undefined && (asked !== undefined || binding.wide === undefined));
   const live = ordinary.find(({ binding }) => isLive(binding) || 'kit' in binding);
   if (live !== undefined) throw usageError(`--mode wide needs pure functions, but ${titleOf(live.binding)} is a live system`);
   return selected.flatMap((one) => (ordinary.includes(one) ? [widened(one)] : one.wide === undefined ? [] : [one]));
@@ -49,10 +50,11 @@ export async function loadWide(
   { spec, config }: { readonly spec: string; readonly config: string },
   constants: WideModel['constants'],
 ): Promise<Model> {
+  const names = (constants ?? []).map((given) => constantOf(given, 'A constant of a wide model').name);
   const files = findSpec(cwd, spec, { config });
   const { model } = await makeModel(cwd, files.spec, wideConfig(files.config, constants), files.read, 0, false, loadSharedModel);
   const module = model.module.written ?? model.module;
-  for (const { name } of (constants ?? []).map(constantOf)) {
+  for (const name of names) {
     if (module.lookup(name) !== undefined) continue;
     const known = module.constants.map((constant) => constant.name);
     throw usageError(`A wide model sets ${name}, but module ${module.name} has no such constant${suggestion(name, known)}`);

@@ -36,7 +36,7 @@ function sizesText(summaries: readonly WideSummary[]): readonly string[] {
   });
   const largest = MEASURES.flatMap((measure) => {
     const [most] = reaches.flatMap((reach) => reach[measure] ?? []).sort((a, b) => b.size - a.size);
-    return most === undefined ? [] : [`${LARGEST[measure]} ${grouped(most.size)} (${most.variable})`];
+    return most === undefined || most.size < 2 ? [] : [`${LARGEST[measure]} ${grouped(most.size)} (${most.variable})`];
   });
   const all = [...domains, ...largest];
   return all.length === 0 ? [] : [`Sizes reached: ${listOf(all)}.`];
@@ -47,6 +47,6 @@ export function beyondText(models: readonly ModelReport[]): readonly string[] {
   if (models.every(({ beyond }) => beyond === undefined)) return [];
   const differs = models.some(({ beyond }) => beyond?.divergence !== undefined);
   return [
-    differs ? 'Warning: a far run found a difference beyond the constraints.' : 'Short runs beyond the constraints found no difference.',
+    differs ? 'Warning: a far run found a difference beyond the constraints.' : 'Short runs without the constraints found no difference.',
   ];
 }

@@ -57,7 +57,7 @@ const UNASKED = { count: 8, depth: 100, milliseconds: 2000 };
  */
 export async function lookBeyond(context: Context, proof: LockstepResult, watcher: Watcher): Promise<Beyond | undefined> {
   const { binding } = context.selected;
-  if (!proof.complete || proof.verdict !== 'identical' || isLive(binding) || binding.wideModels !== undefined) return undefined;
+  if (!proof.complete || proof.verdict !== 'identical' || isLive(binding) || binding.wide !== undefined) return undefined;
   if (!hasConstraints(context.model)) return undefined;
   const model = unbounded(context.model);
   const end = Date.now() + UNASKED.milliseconds;

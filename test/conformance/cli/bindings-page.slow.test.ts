@@ -22,6 +22,7 @@ function pageOf(name: string) {
 const live = pageOf('bindings.md');
 const races = pageOf('races.md');
 const pure = pageOf('pure-bindings.md');
+const wide = pageOf('wide-models.md');
 
 type Edit = readonly [file: string, from: string | RegExp, to: string];
 
@@ -140,4 +141,21 @@ test('a lock that ignores Acquire requests still refines its specification, unle
   await expect(compare(project(pure, ...requeues, ignores), 'none')).rejects.toThrow('Acquire(c2)');
   const oneWay = project(pure, ...requeues, ignores, ['binding.ts', /^owed: .*$/m, '']);
   await expect(compare(oneWay, 'none')).resolves.toMatchObject({ states: 4 });
+});
+
+test("the manual's wide model finds a bug that the small model misses, and its generator passes the correct lock", async () => {
+  const bug: Edit = ['lock.ts', 's.waiting.includes(c)', 's.waiting.join().includes(c)'];
+  const model: Edit = ['binding.ts', /^ {2}code: /m, `${wide.block('// binding.ts, after models')}  code: `];
+  const generator: readonly Edit[] = [
+    ['binding.ts', 'wide: {\n', `wide: {\n${wide.block('// binding.ts, in wide')}`],
+    ['binding.ts', 'import {', "import fc from 'fast-check';\nimport {"],
+  ];
+  await expect(compare(project(pure, bug))).resolves.toMatchObject({ proved: true });
+  const report = await failure(compare(project(pure, bug, model)));
+  const { claim } = await compare(project(pure, model, ...generator));
+  const shown = wide.text.match(/(?<=^```text\n).*?(?=\n```)/gms) ?? [];
+  expect(shown).toHaveLength(2);
+  expect(report).toContain(shown[0]);
+  expect(claim).toContain(shown[1]?.replaceAll('\n', ' '));
+  expect(compiled(project(pure, model, ...generator).path).complaints).toEqual([]);
 });

@@ -23,6 +23,7 @@ export function compiled(root: string): { readonly files: readonly string[]; rea
         'lockstep-consensus/live': [own('dist/conformance/runner/adapters/index.d.ts')],
         'lockstep-consensus/vitest': [own('dist/conformance/workflows/vitest/index.d.ts')],
         vitest: [own('node_modules/vitest/dist/index.d.ts')],
+        'fast-check': [own('node_modules/fast-check/lib/fast-check.d.ts')],
       },
     },
     include: [join(root, '**/*.ts')],

@@ -28,6 +28,12 @@ it('without a change, the gate runs its fixed tests and a model of every binding
   expect(after(COSTS_FILE)).toEqual(unchanged);
 });
 
+it('the gate always runs every wide model, and every binding has one', () => {
+  const wide = repository.models.filter(({ isWide }) => isWide);
+  expect(modelsOf(unchanged)).toEqual(expect.arrayContaining(wide.map(({ name }) => name)));
+  expect(new Set(wide.map(({ binding }) => binding))).toEqual(new Set(repository.models.map(({ binding }) => binding)));
+});
+
 it('the fixed checks leave a twentieth of the budget for the checks of a change', () => {
   // docs/development.md says what to do if this fails after a full run.
   expect(unchanged.seconds).toBeLessThan(0.95 * unchanged.budget);

@@ -1,0 +1,52 @@
+/** Validates a binding's `wide`, because a misspelled field would silently leave a test small. The binding may be JavaScript. */
+import { type FieldRule, FUNCTION, fieldMisfits } from '../adapters/binding.ts';
+import { type AnyBinding, titleOf } from '../compare/binding.ts';
+import { BindingError, type Misfit } from '../compare/misfit.ts';
+import { isObject } from './moves.ts';
+import type { WideModel } from './types.ts';
+
+const TEXT: FieldRule = ['a string', (x) => typeof x === 'string'];
+const TEXTS: FieldRule = ['an array of strings', (x) => Array.isArray(x) && x.every(TEXT[1])];
+const WHOLE: FieldRule = ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0];
+
+const OF_WIDE: Readonly<Record<string, FieldRule>> = {
+  models: ['an array with at least one model', (x) => Array.isArray(x) && x.length > 0 && x.every(isObject)],
+  states: FUNCTION,
+  lose: FUNCTION,
+};
+const OF_MODEL: Readonly<Record<string, FieldRule>> = {
+  name: TEXT,
+  config: TEXT,
+  spec: TEXT,
+  constants: TEXTS,
+  far: ['an object with count and depth', isObject],
+  generated: WHOLE,
+};
+const OF_FAR: Readonly<Record<string, FieldRule>> = { count: WHOLE, depth: WHOLE, rare: TEXTS };
+
+const misfit = (text: string): Misfit => ({ at: ['wide'], text });
+
+function within(place: string, misfits: readonly Misfit[]): readonly Misfit[] {
+  return misfits.map(({ text }) => misfit(`${place}${text}`));
+}
+
+function modelMisfits(model: WideModel, names: readonly string[]): readonly Misfit[] {
+  const place = `the wide model ${model.name}: `;
+  return [
+    ...within(place, fieldMisfits(model, OF_MODEL, ['name', 'config'])),
+    ...(isObject(model.far) ? within(`${place}far.`, fieldMisfits(model.far, OF_FAR, ['count', 'depth'])) : []),
+    ...(names.filter((name) => name === model.name).length > 1 ? [misfit(`two models are named ${model.name}`)] : []),
+  ];
+}
+
+/** @throws BindingError */
+export function validWideModels(binding: AnyBinding): readonly WideModel[] {
+  const { wide } = binding;
+  if (wide === undefined) return [];
+  const own = isObject(wide) ? within('wide.', fieldMisfits(wide, OF_WIDE, ['models'])) : [misfit('wide must be an object with models')];
+  if (own.length > 0) throw new BindingError(titleOf(binding), own);
+  const names = [...binding.models, ...wide.models].map(({ name }) => name);
+  const misfits = wide.models.flatMap((model) => modelMisfits(model, names));
+  if (misfits.length > 0) throw new BindingError(titleOf(binding), misfits);
+  return wide.models;
+}
