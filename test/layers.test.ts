@@ -53,7 +53,7 @@ const planted: readonly Planted[] = [
   ['no-test-imports', 'conformance/runner/c.ts', '../../test/index.ts'],
   ['page-asks-its-session', 'conformance/explorer/page/a.ts', '../../traces/index.ts'],
   ['page-is-an-end', 'conformance/explorer/d.ts', './page/index.ts'],
-  ['no-dev-dependency', 'conformance/runner/d.ts', 'fast-check'],
+  ['no-dev-dependency', 'conformance/runner/d.ts', 'yaml'],
   ['typescript-loads-lazily', 'conformance/mutation/a.ts', 'typescript'],
 ];
 
