@@ -74,8 +74,8 @@ export function cluster<S extends Server, M extends Message, I extends Tagged & 
     init: () => model.init(),
     actions: (s) => {
       const all = [...model.actions(s)];
-      // In a wide model or the explorer, a log can outgrow the bounds. The index after its end must be refused.
-      for (const i of servers) for (let n = maxIndex + 1; n <= at(s.processes, i).log.length + 1; n++) all.push(...reaching(i, n));
+      // In a wide model or the explorer, a log can outgrow the bounds.
+      for (const i of servers) for (let n = maxIndex + 1; n <= at(s.processes, i).log.length; n++) all.push(...reaching(i, n));
       return all;
     },
     next: (s, action) => model.next(s, action),

@@ -125,9 +125,9 @@ export function settingsOf({ values, heap, module }: Model, shown?: (value: stri
 }
 
 /** A sentence such as `Bounds: N = 3, constraint Few.` */
-export function boundsText(model: Model): string {
+export function boundsText(model: Model, title: string = 'Bounds'): string {
   const bounds = [...settingsOf(model, (text) => truncate(text, VALUE_LENGTH)), ...limitsOf(model)];
-  return `Bounds: ${bounds.join(', ') || 'none'}.${shippedText(model.module)}`;
+  return `${title}: ${bounds.join(', ') || 'none'}.${shippedText(model.module)}`;
 }
 
 /** A user who forgets `--library` must not take the check of a shipped module for that of their own. */

@@ -205,14 +205,15 @@ export function emptyReport(name: string, why: string): ModelReport {
 
 /** The report without an explanation. It drops the divergence, which contains a state of the code and so is not plain data. */
 export function reportOf(
-  { name, binding }: Selected,
+  { name, binding, wide }: Selected,
   spec: string,
   model: Model,
   { divergence: _, ...found }: LockstepResult,
 ): ModelReport {
   const relation = binding.relation ?? 'identical';
   const result = { properties: uncheckedProperties(model), ...found };
-  return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds: boundsText(model) };
+  const bounds = boundsText(model, wide === undefined ? 'Bounds' : 'Constants, without constraints');
+  return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds };
 }
 
 /** The context that is needed to explain a divergence. */
@@ -266,7 +267,7 @@ export function explain(context: Context, { divergence, live, violation, message
       ...(explorer === undefined ? {} : { explorer }),
     },
     trace: task.mode === 'replay' || divergence.mayBeUnreachable ? undefined : draftOf(context, divergence),
-    way: wayOf(context.model, divergence),
+    way: divergence.mayBeUnreachable ? undefined : wayOf(context.model, divergence),
   };
 }
 
