@@ -115,5 +115,16 @@ export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
 export type { ConfiguredChecks, Unexplained, ValidationResult } from './validate/result.ts';
 export { Specification, type SpecificationFiles } from './validate/specification.ts';
 export { type ExplainedEvent, Validator } from './validate/validator.ts';
+export type { Run } from './wide/far-run.ts';
 export { MEASURES } from './wide/reach.ts';
-export type { Draw, FarRuns, StateArbitrary, StateTools, Wide, WideModel, WideSummary } from './wide/types.ts';
+export {
+  type Draw,
+  FAR_RUNS,
+  type FarRuns,
+  generatedCount,
+  type StateArbitrary,
+  type StateTools,
+  type Wide,
+  type WideModel,
+  type WideSummary,
+} from './wide/types.ts';

@@ -35,7 +35,7 @@ export { raftProject } from './init/raft.ts';
 export { workflowFor } from './init/workflow.ts';
 export type { CheckChange } from './review/checks-node.ts';
 export type { StepOutcome } from './review/examples-node.ts';
-export type { ModelChange, ModelReview } from './review/model-node.ts';
+export type { ModelChange, ModelReview } from './review/job.ts';
 export type { Counterpart, Side } from './review/places-node.ts';
 export type { ReviewWatcher } from './review/request.ts';
 export { type ActionChange, changesOf, type Review, type ReviewVerdict, runReview, verdictOf } from './review/run-node.ts';

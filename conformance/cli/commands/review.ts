@@ -34,8 +34,8 @@ const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 /** This exceeds the size of every default model. */
 const MAX_STATES = 250_000;
 
-/** The default time limits for models and for mutants keep a review under two minutes. */
-const SECONDS = 80;
+/** The limit for models lets two cores finish all the models of Raft, which is the largest of Lockstep's own protocols. */
+const SECONDS = 600;
 const MUTANT_SECONDS = 30;
 
 export function registerReview(program: Command, host: Host): void {
@@ -49,12 +49,12 @@ export function registerReview(program: Command, host: Host): void {
       'BASE or BASE..HEAD; reviews the changes in HEAD since it diverged from BASE (default BASE: the main branch; default HEAD: the working tree)',
     )
     .option('--binding <file>', 'the file with the bindings (default: binding.ts, .mts, .js, .mjs or .json in the current folder)')
-    .option('--model <name>', 'run only this model, such as small or raft/small (default: the default models)')
+    .option('--model <name>', 'run only this model, such as small or raft/small (default: the models that conform runs by default)')
     .option('--max-states <n>', 'explore at most this many states in a model', positiveInteger('--max-states'), MAX_STATES)
     .option('--workers <n>', 'number of models to explore in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .option(
       '--seconds <n>',
-      'time limit for exploring models; the review lists the models that it skipped',
+      'time limit for the models, after both versions are loaded; the review lists the models that it skipped',
       positiveInteger('--seconds'),
       SECONDS,
     )
@@ -136,8 +136,12 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
       activity = `${name} ${counted(states, 'state')}`;
       line?.update();
     },
-    onModel({ name, changes }) {
+    onModel({ name, changes, details }) {
       done += 1;
+      if (details !== undefined) {
+        line?.clear();
+        io.err(`${name}: code and specification differ\n`);
+      }
       // Each change is announced at once, because the other models may take a while.
       for (const { action, kind } of changes) {
         if (announced.has(`${action} ${kind}`)) continue;

@@ -1,7 +1,7 @@
 /** Shows each rule of the specification beside its code, for `lockstep review`. */
 import type { Colors, RuleExhibit } from '../../runner/index-node.ts';
 import { counted, markdownBlock, markdownText, truncate } from '../../support/index.ts';
-import type { ActionChange, Counterpart, Review, Side } from '../../workflows/index.ts';
+import type { ActionChange, Counterpart, ModelReview, Review, Side } from '../../workflows/index.ts';
 
 interface Rules {
   /** For each change, its action and the changed helpers of that action. */
@@ -33,11 +33,20 @@ export function rulesOf(review: Review, changes: readonly ActionChange[]): Rules
       return exhibit(one, group, one.code === undefined ? ["Its code was not found. The binding's `source` can name it."] : []);
     });
   const ofChanges = changes.map(({ model, action }) => ofAction(model, action));
-  const differing = review.models.find(({ difference }) => difference !== undefined);
+  const differing = differingModel(review);
   const [action = ''] = differing?.difference?.step?.split('(') ?? [];
   const ofDifference = differing === undefined || changes.some((one) => one.action === action) ? [] : ofAction(differing.name, action);
   const others = review.counterparts.filter((one) => ROLES.some((role) => hasChanged(one[role]) && isNew(one[role])));
   return { ofChanges, ofDifference, others: others.map((one) => exhibit(one, [one])) };
+}
+
+/** The model whose difference between code and specification is printed. A search gives a shortest path, so its findings replace those of tests. */
+export function differingModel({ models }: Review): ModelReview | undefined {
+  const shown = models.flatMap(({ changes }) => changes.filter(({ refuted }) => refuted > 0).map(({ action }) => action));
+  const isNew = ({ method, difference }: ModelReview): boolean =>
+    difference !== undefined && (method === 'search' || !shown.includes(difference.step?.split('(')[0] ?? 'Init'));
+  const all = models.filter(isNew);
+  return all.find(({ method }) => method === 'search') ?? all.find(({ difference }) => difference?.mayBeUnreachable !== true) ?? all[0];
 }
 
 const ROLES = ['specification', 'code'] as const;

@@ -38,7 +38,7 @@ import {
   verdictOf,
 } from '../../workflows/index.ts';
 import { type PageStyle, verdictLines } from './layout.ts';
-import { ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
+import { differingModel, ruleMarkdown, rulesOf, ruleText } from './review-rules.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
   appeared: 'is possible where it was not before',
@@ -79,20 +79,39 @@ function headline({ action, kind, sides, refuted }: ActionChange, colors: Colors
 
 function changeText(review: Review, change: ActionChange, colors: Colors, rules: readonly string[] = []): string {
   const { models, model, steps, example } = change;
-  const { path, step, before, after } = example;
+  const { step, before, after } = example;
   const others = models.length === 1 ? '' : ` and ${counted(models.length - 1, 'other model')}`;
   const outcome = [...shown('-', 'before', before, after), ...shown('+', 'now', after, before)];
   return [
     headline(change, colors),
-    `  ${counted(steps, 'step')} in ${model}${others}. ${path.length === 0 ? 'In the initial state:' : `A shortest path there, ${counted(path.length, 'step')}:`}`,
-    ...path.flatMap(({ label, changes }, i) => [
-      `  ${String(i + 1).padStart(3)}  ${label}`,
-      ...cut(changes).map((line) => `       ${colors.dim(line)}`),
-    ]),
+    `  ${counted(steps, 'step')} in ${model}${others}. ${whereText(example)}`,
+    ...whereLines(example, colors),
     `  ${colors.cyan(step)}`,
     ...outcome.map((line) => `    ${line.startsWith('-') ? colors.red(line) : colors.green(line)}`),
     ...[...seeText(linkOf(review, change)), ...rules].map((line) => `  ${line}`),
   ].join('\n');
+}
+
+/** Only the end of a test's run is printed, because it may have hundreds of steps. The JSON has all of them. */
+const LAST_STEPS = 12;
+/** The maximum length of a variable's line. */
+const WIDTH = 400;
+
+function whereText({ path, state, isTested }: ActionChange['example']): string {
+  if (state !== undefined) return 'In this state, which may be unreachable:';
+  if (path.length === 0) return 'In the initial state:';
+  const steps = counted(path.length, 'step');
+  if (isTested !== true) return `A shortest path there, ${steps}:`;
+  return path.length > LAST_STEPS ? `The end of a run there, which has ${steps}:` : `A run there, ${steps}:`;
+}
+
+function whereLines({ path, state, isTested }: ActionChange['example'], colors: Colors): readonly string[] {
+  if (state !== undefined) return state.map((line) => `    ${truncate(line, WIDTH)}`);
+  const steps = path.map(({ label, changes }, i) => [
+    `  ${String(i + 1).padStart(3)}  ${label}`,
+    ...cut(changes).map((line) => `       ${colors.dim(line)}`),
+  ]);
+  return (isTested === true ? steps.slice(-LAST_STEPS) : steps).flat();
 }
 
 /** The effects of a step in one version that it does not have in the other. */
@@ -120,6 +139,8 @@ interface Failure extends Pick<ActionChange, 'link'> {
   readonly subject: string | undefined;
   readonly model: string;
   readonly path: readonly (string | null)[];
+  /** The report of a test, which replaces the path. */
+  readonly details?: string | undefined;
 }
 
 /** The violated properties, each with its shortest path among all models. */
@@ -132,24 +153,31 @@ function violations({ models }: Review): readonly Failure[] {
 }
 
 /** A difference between code and specification that no change of the code explains. */
-function differences({ models }: Review): readonly Failure[] {
-  const found = models.find((model) => model.difference !== undefined);
+function differences(review: Review): readonly Failure[] {
+  const found = differingModel(review);
   if (found?.difference === undefined) return [];
   const { path, step, kind, next, message, link } = found.difference;
   const isOneSided = (kind === 'spec-only' || kind === 'code-only') && (next.spec === null || next.code === null);
   const does = isOneSided ? `only the ${next.code === null ? 'specification' : 'code'} takes it` : message;
   const title = `Code and specification disagree on ${step ?? 'the initial states'}: ${does}`;
-  return [{ title, subject: step?.split('(')[0], model: found.name, path, link }];
+  return [{ title, subject: step?.split('(')[0], model: found.name, path, link, details: found.details }];
 }
 
 function failuresOf(review: Review): readonly Failure[] {
   return [...differences(review), ...violations(review)];
 }
 
-function failureText({ title, model, path }: Failure, link: string | undefined, colors: Colors, rules: readonly string[] = []): string {
+function failureText(
+  { title, model, path, details }: Failure,
+  link: string | undefined,
+  colors: Colors,
+  rules: readonly string[] = [],
+): string {
   const steps = path.map((label, i) => `${String(i + 1).padStart(3)}  ${label}`);
-  const lines = [`In ${model}, after ${counted(path.length, 'step')}:`, ...steps, ...seeText(link), ...rules];
-  return [colors.red(title), ...lines.map((line) => `  ${line}`)].join('\n');
+  const where =
+    details === undefined ? [`In ${model}, after ${counted(path.length, 'step')}:`, ...steps] : [`In ${model}:`, ...details.split('\n')];
+  const lines = [...where, ...seeText(link), ...rules];
+  return [colors.red(title), ...lines.map((line) => (line === '' ? '' : `  ${line}`))].join('\n');
 }
 
 function checkText({ subject, change, before, after, models }: CheckChange): string {
@@ -239,17 +267,21 @@ function claim(review: Review, colors: Colors = colorsFor(false)): string {
 function outcomeText(review: Review, colors: Colors): string {
   const { models, names } = review;
   const compared = models.filter((model) => model.unread === undefined);
-  const [states, transitions] = [sumOf(compared, (m) => m.states), sumOf(compared, (m) => m.transitions)];
-  const extent = `${counted(compared.length, 'model')}, ${counted(states, 'state')}, ${counted(transitions, 'transition')}`;
+  const searched = compared.filter(({ method }) => method === 'search');
+  const tested = compared.filter(({ method }) => method !== 'search');
+  const extent = [...(searched.length > 0 ? [sizeText(searched)] : []), ...(tested.length > 0 ? [testsText(tested)] : [])].join(
+    ', and in ',
+  );
   const sampled = models.some((model) => model.hasAllOrders === false)
     ? ', and assumes that the order of sets, maps and object keys does not matter, because only a sample of the orders was tried'
     : '';
+  const beyond = tested.length === 0 ? '' : ` Tested, not proved: no change in ${testsText(tested)}.`;
   switch (verdictOf(review)) {
     case 'unchanged':
       if (models.length === 0) return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
-      if (models.some((model) => model.unproved !== undefined))
+      if (searched.length === 0 || models.some((model) => model.unproved !== undefined))
         return `${colors.green('UNCHANGED')} No change was found in ${extent}. This is a test, not a proof.`;
-      return `${colors.green('UNCHANGED')} No reachable transition changed: ${extent}. The result holds only within the bounds of these models${sampled}.`;
+      return `${colors.green('UNCHANGED')} No reachable transition changed: ${sizeText(searched)}. The result holds only within the bounds of these models${sampled}.${beyond}`;
     case 'changed':
       if (compared.length === 0 && changesOf(review).length === 0) return `${colors.yellow('CHANGED')} No steps were compared.`;
       if (compared.length === 0) return `${colors.yellow('CHANGED')} ${actions(review)}; the code was not compared.`;
@@ -257,7 +289,9 @@ function outcomeText(review: Review, colors: Colors): string {
     case 'refuted': {
       const refuted = models.filter((model) => model.refuted > 0).length;
       const where = `in ${refuted} of ${counted(compared.length, 'model')}`;
-      return `${colors.red('REFUTED')} ${actions(review)}, and code and specification take different steps ${where}.${broken(review)}`;
+      // A test ends at its first difference, before it has compared the versions.
+      const isUncompared = changesOf(review).length === 0 && tested.some((model) => model.refuted > 0);
+      return `${colors.red('REFUTED')} ${isUncompared ? 'Code' : `${actions(review)}, and code`} and specification take different steps ${where}.${broken(review)}`;
     }
     case 'violated':
       return `${colors.red('VIOLATED')} ${actions(review)}${changesOf(review).length === 0 ? '' : ', in both code and specification'}.${broken(review)}`;
@@ -265,6 +299,18 @@ function outcomeText(review: Review, colors: Colors): string {
       if (compared.length === 0) return `${colors.yellow('INCOMPLETE')} Nothing was compared: ${models[0]?.unread}.`;
       return `${colors.yellow('INCOMPLETE')} No change was found in the explored part of the models: ${extent}.`;
   }
+}
+
+function sizeText(models: readonly ModelReview[], kinds: string = counted(models.length, 'model')): string {
+  const [states, transitions] = [sumOf(models, (m) => m.states), sumOf(models, (m) => m.transitions)];
+  return `${kinds}, ${counted(states, 'state')}, ${counted(transitions, 'transition')}`;
+}
+
+function testsText(models: readonly ModelReview[]): string {
+  const kinds = [...groupBy(models, ({ method }) => method)].map(([method, { length }]) =>
+    method === 'wide' ? `a sample of ${counted(length, 'wide model')}` : `the walks of ${counted(length, 'model')}`,
+  );
+  return sizeText(models, kinds.join(' and '));
 }
 
 function broken({ models }: Review): string {
@@ -347,6 +393,7 @@ export function reviewDocument(review: Review): unknown {
     })),
     models: models.map((model) => ({
       name: model.name,
+      method: model.method,
       states: model.states,
       transitions: model.transitions,
       complete: model.complete,
@@ -410,6 +457,7 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
         rule: model.difference === undefined ? 'safety' : 'divergence',
         message: failure.title,
         places,
+        ...(failure.details !== undefined && { details: failure.details }),
       });
     if (model.complete && model.unread === undefined) return { ...of, verdict: 'passed' };
     return problemFinding(of, 'error', { rule: 'incomplete', message: model.unread ?? model.leftOut ?? 'a limit was reached', places });

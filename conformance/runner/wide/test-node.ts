@@ -16,17 +16,15 @@ import { constantReader } from '../compare/tla.ts';
 import { Comparer } from './comparer.ts';
 import { FarRun, type Run } from './far-run.ts';
 import { RunShrinker } from './shrink-run.ts';
-import { FAR_RUNS, type WideModel } from './types.ts';
+import { FAR_RUNS, generatedCount, type WideModel } from './types.ts';
 import { Unusual } from './unusual.ts';
-
-const GENERATED_STATES = 1000;
 
 /** One in this many steps of a far run is compared. Running and comparing then take similar time. */
 const STEPS_PER_COMPARISON = 4;
 /** One in this many of those comparisons covers the other steps from the state too, because the code may have refused one wrongly. */
 const WHOLE_STATE_ONE_IN = 8;
 
-export interface WideOptions extends Pick<LockstepOptions, 'onProgress' | 'onWarning'>, Pick<WideModel, 'far' | 'generated'> {
+export interface WideOptions<S, A> extends Pick<LockstepOptions, 'onProgress' | 'onWarning'>, Pick<WideModel, 'far' | 'generated'> {
   /** The same seed gives the same states. */
   readonly seed: number;
   /**
@@ -34,13 +32,15 @@ export interface WideOptions extends Pick<LockstepOptions, 'onProgress' | 'onWar
    * and every state is compared at once. A state in which the specification is undefined only ends its run.
    */
   readonly mayGoOn?: (() => boolean) | undefined;
+  /** Receives each far run in which the sides agree, after `onPair` has received its compared states. */
+  readonly onRun?: ((run: Run<S, A>) => void) | undefined;
 }
 
 /** The result is never complete. The program must have the plain layout. @throws TlaError */
 export function testWide<S, A extends Tagged>(
   program: Program,
   binding: Binding<S, A>,
-  options: WideOptions,
+  options: WideOptions<S, A>,
   onPair?: OnPair<S, A>,
 ): Promise<LockstepResult> {
   return new WideTest(binding, options, new Comparer(program, binding, options.onProgress, onPair)).run();
@@ -48,7 +48,7 @@ export function testWide<S, A extends Tagged>(
 
 class WideTest<S, A extends Tagged> {
   private readonly binding: Binding<S, A>;
-  private readonly options: WideOptions;
+  private readonly options: WideOptions<S, A>;
   private readonly comparer: Comparer<S, A>;
   private readonly unusual: Unusual;
   private runs = 0;
@@ -56,7 +56,7 @@ class WideTest<S, A extends Tagged> {
   /** The number of states in the longest run. */
   private depth = 1;
 
-  constructor(binding: Binding<S, A>, options: WideOptions, comparer: Comparer<S, A>) {
+  constructor(binding: Binding<S, A>, options: WideOptions<S, A>, comparer: Comparer<S, A>) {
     this.binding = binding;
     this.options = options;
     this.comparer = comparer;
@@ -87,7 +87,7 @@ class WideTest<S, A extends Tagged> {
   }
 
   private farRuns(initial: readonly Pair<S>[]): Divergence | undefined {
-    const { far = FAR_RUNS, seed, mayGoOn, onWarning } = this.options;
+    const { far = FAR_RUNS, seed, mayGoOn, onRun, onWarning } = this.options;
     const { comparer } = this;
     const { moves } = comparer;
     const lose = this.binding.wide?.lose;
@@ -101,6 +101,7 @@ class WideTest<S, A extends Tagged> {
       this.steps += run.actions.length;
       this.depth = Math.max(this.depth, run.states.length);
       if (divergence !== undefined) return divergence;
+      onRun?.(run);
     }
     const unknown = far.rare?.find((type) => !comparer.sides.actionTypes.includes(type) && !moves.types.has(type));
     if (unknown !== undefined && far.count > 0) onWarning?.(`far.rare names ${unknown}, which is not an action of this model`);
@@ -156,7 +157,8 @@ class WideTest<S, A extends Tagged> {
   private async generatedStates(): Promise<Divergence | undefined> {
     const { comparer } = this;
     const { wide } = this.binding;
-    const { generated: count = wide?.states === undefined ? 0 : GENERATED_STATES, seed } = this.options;
+    const { seed } = this.options;
+    const count = generatedCount(this.binding, this.options);
     if (count === 0) return undefined;
     if (wide?.states === undefined) throw usageError('A wide model asks for generated states, but the binding has no wide.states');
     const { drawn, failingState } = await import('./generated.ts');

@@ -65,6 +65,16 @@ export interface Wide<S, A extends Tagged> {
   lose?(state: S, isOld: (message: object) => boolean): S;
 }
 
+const GENERATED_STATES = 1000;
+
+/** The number of states that a wide model takes from its binding's generator. */
+export function generatedCount<S, A extends Tagged>(
+  { wide }: { readonly wide?: Wide<S, A> | undefined },
+  { generated }: Pick<WideModel, 'generated'>,
+): number {
+  return generated ?? (wide?.states === undefined ? 0 : GENERATED_STATES);
+}
+
 /** The largest value of one kind, and the variable that contains it. */
 export interface Largest {
   readonly size: number;

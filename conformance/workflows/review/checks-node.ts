@@ -3,8 +3,8 @@ import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type CfgValue, type Config, type Loc, loadModule, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
 import { remembering } from '../../engines/index-node.ts';
-import type { AnyBinding } from '../../runner/index.ts';
-import { findSpec, isLive, modelsOf, readsData, type Selected } from '../../runner/index-node.ts';
+import { type AnyBinding, FAR_RUNS, generatedCount } from '../../runner/index.ts';
+import { findSpec, isLive, modelsOf, readsData, type Selected, wideConfig, wideModelsOf } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { fairnessOf, fingerprintOf } from './fingerprint-node.ts';
 
@@ -54,9 +54,15 @@ interface Loaded {
   readonly hashes: Map<string, string | undefined>;
 }
 
+/** The ordinary models of some bindings, followed by their wide models. */
+export function allModelsOf(bindings: readonly AnyBinding[]): readonly Selected[] {
+  const catalogue = { bindings, root: '' };
+  return [...modelsOf(catalogue), ...wideModelsOf(catalogue)];
+}
+
 export function checksOf(bindings: readonly AnyBinding[], home: string): Checks {
   const cache = new Map<string, Loaded>();
-  return new Map(modelsOf({ bindings, root: home }).map((one) => [one.name, orUndefined(() => modelChecks(one, home, cache))]));
+  return new Map(allModelsOf(bindings).map((one) => [one.name, orUndefined(() => modelChecks(one, home, cache))]));
 }
 
 function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded>): ModelChecks {
@@ -69,8 +75,9 @@ function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded
     hashes: new Map(),
   };
   cache.set(spec, loaded);
-  const config = parseConfig(files.config);
-  const entries = [...bindingSettings(selected), ...configSettings(config, loaded)];
+  const config = parseConfig(wideConfig(files.config, selected.wide?.constants));
+  const isUsed = ([subject]: Entry): boolean => selected.wide === undefined || /^(CONSTANT|VARIABLE|ASSUME)\b/.test(subject);
+  const entries = [...bindingSettings(selected), ...configSettings(config, loaded).filter(isUsed)];
   return {
     module: loaded.module,
     config: files.config.path,
@@ -87,10 +94,10 @@ function hashOf(loaded: Loaded, name: string): string | undefined {
 
 /** Whether a subject is set in the binding, and not in the specification or its configuration. */
 export function isOfBinding(subject: string): boolean {
-  return ['model', 'size', 'walks', 'relation', 'network', 'concurrency'].includes(subject);
+  return ['model', 'size', 'walks', 'far', 'generated', 'relation', 'network', 'concurrency'].includes(subject);
 }
 
-function bindingSettings({ binding, model }: Selected): readonly Entry[] {
+function bindingSettings({ binding, model, wide }: Selected): readonly Entry[] {
   const live = isLive(binding) ? binding.live : undefined;
   // Only the driver knows how many calls may overlap.
   const driver = live?.hasRaces === true ? live.driver({ constants: {}, actions: [], root: '', timeout: live.timeout }) : undefined;
@@ -98,6 +105,8 @@ function bindingSettings({ binding, model }: Selected): readonly Entry[] {
   const values = {
     size: model.size,
     walks: JSON.stringify(model.walks),
+    far: wide && JSON.stringify(wide.far ?? FAR_RUNS),
+    generated: wide && String(binding.open((typed) => generatedCount(typed, wide))),
     relation: binding.relation ?? 'identical',
     network: JSON.stringify(live?.network),
     concurrency: driver?.gap?.match(/\d+/)?.[0],

@@ -1,17 +1,25 @@
-/** Runs the models of a review in threads. Every model gets a result, or the review fails. */
+/** Runs the models of a review in threads. Every model gets a result or is dropped after a refutation, or the review fails. */
 
 import { usageError } from '../../checker/index.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import type { ModelJob, ModelReview } from './model-node.ts';
+import type { ModelJob, ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewWatcher } from './request.ts';
+
+export interface Compared {
+  readonly models: readonly ModelReview[];
+  /** The models that were not needed, because another had refuted the change. */
+  readonly dropped: readonly string[];
+}
 
 /**
  * Compares the versions in each model. They run in one thread, where shared state could make them seem equal. If that is possible, equality
  * is confirmed by running each version in threads of its own.
  */
-export async function compareModels({ jobs, mayShareState }: Plan, size: number, watcher: ReviewWatcher): Promise<readonly ModelReview[]> {
-  let models = await run(jobs, size, watcher);
+export async function compareModels({ jobs, mayShareState }: Plan, size: number, watcher: ReviewWatcher): Promise<Compared> {
+  const schedule = new Schedule();
+  let models = await run(jobs, size, schedule, watcher);
+  const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
   for (const version of mayShareState ? (['after', 'before'] as const) : []) {
     if (models.some(({ refuted, changes }) => refuted + changes.length > 0)) break;
     // The old version runs with its own bounds here, so its counts are comparable only if the bounds are the same.
@@ -20,14 +28,14 @@ export async function compareModels({ jobs, mayShareState }: Plan, size: number,
     );
     const compares = { code: false, spec: false, checks: false };
     const single = again.map((job) => ({ ...job, before: job[version], after: job[version], compares }));
-    const results = await run(single, size, { ...watcher, onModel() {} });
+    const results = await run(single, size, schedule, { ...watcher, onModel() {} });
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
       if (alone === undefined) return model;
       return version === 'after' && alone.refuted > 0 ? alone : confirmed(model, alone, model.digests[version]);
     });
   }
-  return models;
+  return { models, dropped };
 }
 
 function confirmed(model: ModelReview, alone: ModelReview, digest: string | undefined): ModelReview {
@@ -37,29 +45,85 @@ function confirmed(model: ModelReview, alone: ModelReview, digest: string | unde
   return { ...model, complete: false, leftOut };
 }
 
+function nameOf({ binding, model }: ModelJob): string {
+  return `${binding}/${model}`;
+}
+
+/** After a refutation, only the start of a few searches is worth waiting for. It may give a shortest path, and the step of the old version. */
+const AFTERWARDS = { searches: 2, states: 1000 };
+
+/** Decides how much time and how many states each job gets. */
+class Schedule {
+  /** The clock starts when the first thread has loaded the versions. */
+  private started: number | undefined;
+  private readonly refuted: Set<string> = new Set();
+  private searches = 0;
+
+  start(): void {
+    this.started ??= Date.now();
+  }
+
+  deadline({ milliseconds }: ModelJob): number | undefined {
+    return this.started === undefined ? undefined : this.started + milliseconds;
+  }
+
+  /** The job with its limits, or undefined if it is no longer needed. */
+  admit(job: ModelJob): ModelJob | undefined {
+    const deadline = this.deadline(job);
+    const timed = deadline === undefined ? job : { ...job, milliseconds: deadline - Date.now() };
+    if (this.refuted.size === 0) return timed;
+    if (!this.isWanted(job, 0) || ++this.searches > AFTERWARDS.searches) return undefined;
+    return { ...timed, maxStates: Math.min(job.maxStates, AFTERWARDS.states) };
+  }
+
+  /** Whether a job that has reached this many states may go on. */
+  isWanted({ method, binding }: ModelJob, states: number): boolean {
+    return this.refuted.size === 0 || (method === 'search' && this.refuted.has(binding) && states <= 2 * AFTERWARDS.states);
+  }
+
+  /** Takes note of a result. @returns false if it was cut short after a refutation, and shows nothing */
+  accept({ binding, refuted, complete, changes, violated }: ModelReview): boolean {
+    if (refuted > 0) this.refuted.add(binding);
+    return this.refuted.size === 0 || complete || refuted + changes.length > 0 || violated !== undefined;
+  }
+}
+
 /** After the time limit, the threads may be silent for this long, because not every phase of a model reports progress. */
 const SILENCE_MS = 60_000;
 
-function run(jobs: readonly ModelJob[], size: number, watcher: ReviewWatcher): Promise<readonly ModelReview[]> {
+const NOT_NEEDED = 'the change is already refuted';
+
+async function run(jobs: readonly ModelJob[], size: number, schedule: Schedule, watcher: ReviewWatcher): Promise<readonly ModelReview[]> {
   const pool = { size, interrupted: watcher.interrupted, module: new URL('./model-node.ts', import.meta.url), stopsItself: true };
   let heard = Date.now();
-  return runInPool(jobs, pool, async (worker: PoolWorker<ModelJob, number, ModelReview>, job) => {
-    const name = `${job.binding}/${job.model}`;
+  const results = await runInPool(jobs, pool, async (worker: PoolWorker<ModelJob, number, ModelReview>, planned) => {
+    const job = schedule.admit(planned);
+    if (job === undefined) return [];
+    const name = nameOf(job);
+    let reached = 0;
     heard = Date.now();
     const ending = await worker.run(job, {
       onMessage(states) {
+        schedule.start();
         heard = Date.now();
+        reached = states;
         watcher.onModelProgress(name, states);
       },
-      limit: () =>
-        jobs.every(({ until }) => Date.now() > Math.max(until, heard) + SILENCE_MS) ? 'the thread stopped responding' : undefined,
+      limit() {
+        if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
+        const isSilent = Date.now() > Math.max(heard, schedule.deadline(planned) ?? heard + planned.milliseconds) + SILENCE_MS;
+        return isSilent ? 'the thread stopped responding' : undefined;
+      },
     });
+    if (ending.k === 'limit' && ending.message === NOT_NEEDED) return [];
     if (ending.k === 'crash' || ending.k === 'limit')
       throw usageError(
         `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
       );
     const review = answerOf(ending);
+    if (!schedule.accept(review)) return [];
     watcher.onModel(review);
-    return review;
+    return [review];
   });
+  return results.flat();
 }

@@ -1,4 +1,5 @@
 /** Stands in for the engine when `review` loads Lockstep's own bindings from a commit. It exports every name that they have ever imported. */
-export { TlaError } from '../../checker/index.ts';
+export { Random, TlaError } from '../../checker/index.ts';
 export { anySubject, boundByModels, propertiesOf } from '../../mutation/index.ts';
 export { anyBinding, asMap, asMaps, asName, asNames, asNumber, asNumbers, asSets, ofPart } from '../../runner/index.ts';
+export * from '../../support/index.ts';

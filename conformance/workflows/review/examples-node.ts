@@ -3,7 +3,7 @@
 import type { ActionLabel, Heap } from '../../checker/index.ts';
 import { type At, atOf, detailOf, type Machine, type State, type StepDifference, waysThrough } from '../../explorer/index.ts';
 import { differenceLines, type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferences } from '../../runner/index.ts';
-import { type ChangeKind, type Example, type Graph, type Labels, REFUSED } from './graph.ts';
+import { type ChangeKind, type Example, type Graph, type Labels, REFUSED, type Way } from './graph.ts';
 
 /** A step of a path, and the changes that it makes. */
 export interface ShownStep {
@@ -16,6 +16,10 @@ export type StepOutcome = readonly string[] | 'refused' | 'same';
 
 export interface ShownExample {
   readonly path: readonly ShownStep[];
+  /** Set if a test has found the step, so that a shorter path may exist. */
+  readonly isTested?: true;
+  /** The variables of the state before the step, if no path to it is known. Such a state may be unreachable. */
+  readonly state?: readonly string[];
   readonly step: string;
   /** The effect of the step in each version. */
   readonly before: StepOutcome;
@@ -32,14 +36,17 @@ function actionFor(heap: Heap, text: string): ActionLabel | undefined {
     : { name, parameters: parameters.split(', ').map((word) => ({ name: '', value: heap.model(word) })) };
 }
 
-export function shownExample(model: ReportModel, labels: Labels, graph: Graph, { label, from, before, after }: Example): ShownExample {
+export function shownExample(
+  model: ReportModel,
+  labels: Labels,
+  { states, labels: taken }: Way,
+  { label, before, after }: Example,
+): ShownExample {
   const { heap, variables } = model;
   const valuesOf = (state: number): readonly number[] => variables.map((_, i) => heap.fnValue(state, i));
   const changes = (a: number, b: number): readonly string[] =>
     differenceLines(model, stateDifferences(heap, variables, valuesOf(a), valuesOf(b)));
-  const numbers = graph.reached.path(from);
-  const states = numbers.map((n) => graph.states[n] ?? 0);
-  const names = numbers.slice(1).map((n) => labels.texts[graph.reached.choiceOf(n)] ?? '');
+  const names = taken.map((one) => labels.texts[one] ?? '');
   const at = states.at(-1) ?? 0;
   const leads = (to: readonly number[], other: readonly number[]): StepOutcome => {
     if (!to.some((state) => state !== REFUSED)) return 'refused';
@@ -60,12 +67,16 @@ export function shownExample(model: ReportModel, labels: Labels, graph: Graph, {
   };
 }
 
+export function stateLines({ heap, variables }: ReportModel, state: number): readonly string[] {
+  return variables.map((name, i) => `${name} = ${heap.toText(heap.fnValue(state, i))}`);
+}
+
 /** The example for changed initial states: one state that was removed, and one that was added. */
 export function shownInitial({ heap, variables }: ReportModel, { before, after }: Pick<Example, 'before' | 'after'>): ShownExample {
   const only = (own: readonly number[], other: readonly number[]): StepOutcome => {
     const others = new Set(other);
     const state = own.find((one) => !others.has(one));
-    return state === undefined ? 'same' : variables.map((name, i) => `${name} = ${heap.toText(heap.fnValue(state, i))}`);
+    return state === undefined ? 'same' : stateLines({ heap, variables }, state);
   };
   return { path: [], step: 'Init', before: only(before, after), after: only(after, before), way: spaceTime(heap, variables, []) };
 }

@@ -209,7 +209,7 @@ export interface Change {
 /** A step that changed. States are values of the heap. */
 export interface Example {
   readonly label: number;
-  /** The number of the source state in the graph of the new version. */
+  /** The number of the source state in the new version. */
   readonly from: number;
   readonly before: readonly number[];
   readonly after: readonly number[];
@@ -233,28 +233,62 @@ export function actionOf(label: string): string {
   return label.replace(/[(:;].*$/s, '');
 }
 
-export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comparison {
-  const changes = new Map<string, { -readonly [K in keyof Change]: Change[K] }>();
-  const note = (example: Example): void => {
+/** The steps from one state that differ between the versions. Both lists must be sorted and without duplicates. */
+export function differingSteps(left: readonly number[], right: readonly number[]): readonly Omit<Example, 'from'>[] {
+  if (isSame(left, right)) return [];
+  const [was, is] = [byLabel(left), byLabel(right)];
+  const all = [...new Set([...was.keys(), ...is.keys()])].map((label) => ({
+    label,
+    before: was.get(label) ?? [],
+    after: is.get(label) ?? [],
+  }));
+  return all.filter(({ before, after }) => !isSame(before, after));
+}
+
+/** Counts the changed steps by action and kind, and keeps the first example of each. */
+export class Changes {
+  private readonly found: Map<string, { -readonly [K in keyof Change]: Change[K] }> = new Map();
+  private readonly labels: Labels;
+
+  constructor(labels: Labels) {
+    this.labels = labels;
+  }
+
+  add(example: Example, isRefuted: boolean): void {
     const fate = example.after.length === 0 ? 'vanished' : 'elsewhere';
     const kind: ChangeKind = example.before.length === 0 ? 'appeared' : fate;
-    const action = actionOf(labels.texts[example.label] ?? '');
-    const change = getOrCompute(changes, `${kind} ${action}`, () => ({ action, kind, steps: 0, refuted: 0, nearest: example }));
+    const action = actionOf(this.labels.texts[example.label] ?? '');
+    const change = getOrCompute(this.found, `${kind} ${action}`, () => ({ action, kind, steps: 0, refuted: 0, nearest: example }));
     change.steps += 1;
-    if (after.refuted.get(example.from)?.has(example.label) === true) change.refuted += 1;
-  };
+    if (isRefuted) change.refuted += 1;
+  }
+
+  all(): readonly Change[] {
+    return [...this.found.values()];
+  }
+}
+
+/** The path to a state: the states on it, and the labels of the steps between them. */
+export interface Way {
+  readonly states: readonly number[];
+  readonly labels: readonly number[];
+}
+
+export function wayIn({ states, reached }: Graph, to: number): Way {
+  const numbers = reached.path(to);
+  return { states: numbers.map((n) => states[n] ?? 0), labels: numbers.slice(1).map((n) => reached.choiceOf(n)) };
+}
+
+export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comparison {
+  const changes = new Changes(labels);
   const noted = new Set<number>();
   const compare = (state: number, others: readonly number[], numbers: readonly number[]): void => {
-    const [left, right] = [stepsFrom(before, others), stepsFrom(after, numbers)];
-    if (noted.has(state) || isSame(left, right)) return;
-    noted.add(state);
-    const [was, is] = [byLabel(left), byLabel(right)];
-    for (const label of new Set([...was.keys(), ...is.keys()])) {
-      const [x, y] = [was.get(label) ?? [], is.get(label) ?? []];
-      if (isSame(x, y)) continue;
-      const shows = (n: number): boolean => !isSame(distinct(byLabel(after.steps[n] ?? []).get(label) ?? []), x);
+    if (noted.has(state)) return;
+    for (const step of differingSteps(stepsFrom(before, others), stepsFrom(after, numbers))) {
+      noted.add(state);
+      const shows = (n: number): boolean => !isSame(distinct(byLabel(after.steps[n] ?? []).get(step.label) ?? []), step.before);
       const from = (after.sameness.formMatters ? numbers.find(shows) : undefined) ?? numbers[0] ?? 0;
-      note({ label, from, before: x, after: y });
+      changes.add({ ...step, from }, after.refuted.get(from)?.has(step.label) === true);
     }
   };
   const compareBy = (oldKeys: readonly number[], newKeys: readonly number[]): void => {
@@ -270,9 +304,13 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
     const paths = new Labels();
     compareBy(pathsIn(before, paths), pathsIn(after, paths));
   }
-  const initialOf = (graph: Graph): readonly number[] => distinct(graph.states.slice(0, graph.initial));
-  const initial = { before: initialOf(before), after: initialOf(after) };
-  return { changes: [...changes.values()], initial: isSame(initial.before, initial.after) ? undefined : initial };
+  const initialOf = (graph: Graph): readonly number[] => graph.states.slice(0, graph.initial);
+  return { changes: changes.all(), initial: differingStarts(initialOf(before), initialOf(after)) };
+}
+
+export function differingStarts(old: readonly number[], now: readonly number[]): Comparison['initial'] {
+  const [before, after] = [distinct(old), distinct(now)];
+  return isSame(before, after) ? undefined : { before, after };
 }
 
 /** Groups the numbers of the expanded states, because several code states may map to one specification state. */
@@ -300,7 +338,7 @@ function stepsFrom({ steps, hasRaces }: Graph, numbers: readonly number[]): read
   return distinct([...all.flat(), ...refused]);
 }
 
-function distinct(steps: readonly number[]): readonly number[] {
+export function distinct(steps: readonly number[]): readonly number[] {
   return [...new Set(steps)].sort((a, b) => a - b);
 }
 
@@ -367,6 +405,17 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     const wrong = new Set<Pair<S>>(mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])));
     this.unexplained = sides.running === undefined ? new Set() : wrong;
     return [...successors.map((c) => ({ label: this.labelOf(c), to: c, isHidden: !wrong.has(c) && this.isHidden(c) })), ...failed];
+  }
+
+  /** The step to a successor that the specification has confirmed. */
+  stepTo(c: CodeSuccessor<S, A>): Step<Pair<S>> {
+    return { label: this.labelOf(c), to: c, isHidden: this.isHidden(c) };
+  }
+
+  /** The label of an action of pure code. */
+  labelOfAction(action: A, from: S): number {
+    const label = this.sides.relation === 'identical' ? this.sides.labelFor(action, from).label : STUTTER;
+    return label >= 0 ? this.labelOfSpec(label) : this.ownLabel(action);
   }
 
   /** A live system may change its hidden state, or let other calls overlap, without changing its behaviour. */

@@ -10,7 +10,7 @@ import { isChild } from '../../runner/index-node.ts';
 import { INTERRUPTED } from '../../support/index.ts';
 import { withAbortSignal } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
-import type { ModelReview } from './model-node.ts';
+import type { ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewRequest, ReviewWatcher } from './request.ts';
 import { isCode, loadable } from './versions-node.ts';
@@ -57,7 +57,7 @@ export async function slipsOf(request: ReviewRequest, watcher: ReviewWatcher, pl
   const children = version.bindings.filter(isChild).map(titleOf);
   // Each model is a stage of its own, so that the small ones kill most mutants before the time is up.
   const stages = models
-    .filter(({ binding }) => !children.includes(binding))
+    .filter(({ binding, method }) => method === 'search' && !children.includes(binding))
     .map(({ binding, name }) => [{ protocol: binding, models: [name.slice(binding.length + 1)], prefix: `${binding}/` }]);
   if (stages.length === 0) return NO_SLIPS;
   const { home, entry } = version;

@@ -21,7 +21,7 @@ import { groupBy } from '../../support/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
 import { diffOf, excerptOf } from './excerpts.ts';
-import type { ModelReview } from './model-node.ts';
+import type { ModelReview } from './job.ts';
 
 /** The function or the definition in a counterpart. */
 export interface Side {

@@ -5,12 +5,12 @@ import { fileURLToPath } from 'node:url';
 import { usageError } from '../../checker/index.ts';
 import { type Changed, changedLines, loadCompiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { bindingsIn, importBindings, isChild, modelsOf } from '../../runner/index-node.ts';
-import { messageOf } from '../../support/index.ts';
+import { bindingsIn, importBindings, isChild } from '../../runner/index-node.ts';
+import { groupBy, messageOf } from '../../support/index.ts';
 import { isFile, readTextFile } from '../../support/index-node.ts';
-import { type CheckChange, checksOf } from './checks-node.ts';
+import { allModelsOf, type CheckChange, checksOf } from './checks-node.ts';
 import { changedArms, type Declaration, Declarations, functionsIn, type Module } from './declarations-node.ts';
-import type { ModelJob, ModelReview } from './model-node.ts';
+import type { ModelJob, ModelReview } from './job.ts';
 import {
   type Apart,
   apartOf,
@@ -24,7 +24,7 @@ import {
   piecesOf,
 } from './places-node.ts';
 import type { Repository } from './repository-node.ts';
-import { Scope, type ScopeOptions } from './scope-node.ts';
+import { type PlannedJob, Scope, type ScopeOptions } from './scope-node.ts';
 import { Snapshot } from './snapshot-node.ts';
 import { isCode, loadable, type Ready, readVersion } from './versions-node.ts';
 
@@ -37,7 +37,7 @@ export interface Plan {
   readonly checks: readonly CheckChange[];
   /** Whether the versions could influence each other in one thread, through a global variable or a package. */
   readonly mayShareState: boolean;
-  /** The smallest model of each binding comes first. */
+  /** In the order in which they run. */
   readonly jobs: readonly ModelJob[];
   /** The changed functions and definitions. */
   readonly counterparts: readonly Counterpart[];
@@ -57,26 +57,41 @@ export interface Plan {
  */
 export async function planned(repository: Repository, options: ScopeOptions, entry: string, folder: string): Promise<Plan> {
   const { range, model } = options;
-  const before = await versionOf(new Snapshot(repository, range.base, join(folder, 'old')), range.names[0], entry);
-  const after = await versionOf(new Snapshot(repository, range.head, join(folder, 'new')), range.names[1], entry);
-  const names = [...after.checks.keys()];
-  if (before.checks.size + names.length === 0) throw usageError(`${entry} exports no binding with a model`);
+  const changedFiles = repository.changed(range);
+  const first = await versionOf(new Snapshot(repository, range.base, join(folder, 'old')), range.names[0], entry);
+  const second = await versionOf(new Snapshot(repository, range.head, join(folder, 'new')), range.names[1], entry);
+  const names = allModelsOf(second.bindings).map(({ name }) => name);
+  if (allModelsOf(first.bindings).length + names.length === 0) throw usageError(`${entry} exports no binding with a model`);
   if (model !== undefined && !names.some((name) => name === model || name.endsWith(`/${model}`)))
     throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
   const isChanged = changedLines(repository.root, range.base, range.head);
   const compiler = loadCompiler();
   const parsed = new Map<string, Module>();
-  const oldDeclarations = new Declarations(compiler, before.texts, parsed, before.imports);
-  const newDeclarations = new Declarations(compiler, after.texts, parsed, after.imports);
-  const scope = new Scope(repository, before, after, compiler, options);
-  const changedFiles = repository.changed(range);
-  const found = after.bindings.map((binding) => {
-    const old = usedBy(binding, before, oldDeclarations, after);
-    const now = usedBy(binding, after, newDeclarations, after);
-    const isCodeChanged = [...old.code.keys(), ...now.code.keys()].some((key) => old.code.get(key)?.meaning !== now.code.get(key)?.meaning);
-    const pairing = { ...pairingOf(binding, old, now, changedFiles), isChanged, root: repository.root };
-    return { binding, title: titleOf(binding), old, now, pairing, ...scope.modelsFor(binding, isCodeChanged) };
+  const oldDeclarations = new Declarations(compiler, first.texts, parsed, first.imports);
+  const newDeclarations = new Declarations(compiler, second.texts, parsed, second.imports);
+  const traced = second.bindings.map((binding) => {
+    const [old, now] = [codeOf(binding, first, oldDeclarations, second), codeOf(binding, second, newDeclarations, second)];
+    return {
+      binding,
+      code: { old, now },
+      isCodeChanged: [...old.keys(), ...now.keys()].some((key) => old.get(key)?.meaning !== now.get(key)?.meaning),
+    };
   });
+  // If only code has changed, the declarations show which of Lockstep's own bindings are affected. Loading the other specifications takes seconds.
+  const isOnlyCode = second.isOwn && range.head === undefined && changedFiles.every((file) => /\.(ts|md)$/.test(file));
+  const untouched = traced.filter(({ isCodeChanged }) => isOnlyCode && !isCodeChanged).map(({ binding }) => titleOf(binding));
+  const isTouched = (binding: AnyBinding): boolean => !untouched.includes(titleOf(binding));
+  const ready = (version: Loaded): Ready => ({ ...version, checks: checksOf(version.bindings.filter(isTouched), version.loaded.home) });
+  const [before, after] = [ready(first), ready(second)];
+  const scope = new Scope(repository, before, after, compiler, options);
+  const found = traced
+    .filter(({ binding }) => isTouched(binding))
+    .map(({ binding, code, isCodeChanged }) => {
+      const old = usedBy(binding, before, oldDeclarations, code.old);
+      const now = usedBy(binding, after, newDeclarations, code.now);
+      const pairing = { ...pairingOf(binding, old, now, changedFiles), isChanged, root: repository.root };
+      return { binding, title: titleOf(binding), old, now, pairing, ...scope.modelsFor(binding, isCodeChanged) };
+    });
   const edited = distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
   return {
     leftOut: found.filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0).map(({ title }) => title),
@@ -84,7 +99,7 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
     after,
     checks: scope.checks,
     mayShareState: !scope.isClosed,
-    jobs: found.flatMap(({ jobs }) => jobs),
+    jobs: inOrder(found.flatMap(({ jobs }) => jobs)),
     apart: (reviewed) => found.flatMap(({ binding, now }) => apartOf(binding, now.constants, after.loaded.home, reviewed, edited)),
     counterparts: edited,
     counterpartsFor: (binding, action) =>
@@ -95,8 +110,18 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
   };
 }
 
+/** Wide models find the most bugs for their time, so they come first, and the bindings take turns. The other models follow, smallest first. */
+function inOrder(jobs: readonly PlannedJob[]): readonly ModelJob[] {
+  const isWide = ({ method }: ModelJob): boolean => method === 'wide';
+  const turns = [...groupBy(jobs.filter(isWide), ({ binding }) => binding).values()].flatMap((own) => [...own.entries()]);
+  const others = jobs.filter((job) => !isWide(job)).sort((a, b) => a.expectedStates - b.expectedStates);
+  return [...turns.sort(([a], [b]) => a - b).map(([, job]) => job), ...others];
+}
+
+type Loaded = Omit<Ready, 'checks'>;
+
 /** Loads the bindings of a version. @throws TlaError `usage` */
-async function versionOf(snapshot: Snapshot, name: string, entry: string): Promise<Ready> {
+async function versionOf(snapshot: Snapshot, name: string, entry: string): Promise<Loaded> {
   if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}: there is nothing to compare with`);
   const refuse = (error: unknown): never => {
     throw usageError(
@@ -108,13 +133,13 @@ async function versionOf(snapshot: Snapshot, name: string, entry: string): Promi
   const exported = await importBindings('', fileURLToPath(url)).catch(refuse);
   const bindings = bindingsIn(exported);
   const home = join(snapshot.root, version.home);
-  const twice = modelsOf({ bindings, root: home }).find((one, i, all) => all.findIndex((other) => other.name === one.name) < i);
+  const twice = allModelsOf(bindings).find((one, i, all) => all.findIndex((other) => other.name === one.name) < i);
   if (twice !== undefined) throw usageError(`Two models in ${name} are named ${twice.name}: give each binding its own \`protocol\``);
-  return { ...version, loaded: { url, home }, exported, bindings, checks: checksOf(bindings, home) };
+  return { ...version, loaded: { url, home }, exported, bindings };
 }
 
 /** The export of a binding: its name, and the index if the export is a list. */
-function exportOf({ exported }: Ready, binding: AnyBinding): { readonly name: string; readonly element?: number } {
+function exportOf({ exported }: Loaded, binding: AnyBinding): { readonly name: string; readonly element?: number } {
   for (const [name, value] of Object.entries(exported)) {
     if (value === binding) return { name };
     const element = Array.isArray(value) ? value.indexOf(binding) : -1;
@@ -131,14 +156,22 @@ interface Used extends Definitions {
   readonly code: ReadonlyMap<string, Declaration>;
 }
 
+/** Looks a binding up by its title, because its index in a list may have changed. */
+function namesakeIn({ bindings }: Loaded, binding: AnyBinding): AnyBinding | undefined {
+  return bindings.find((one) => titleOf(one) === titleOf(binding));
+}
+
 /** @param binding a binding of `after` */
-function usedBy(binding: AnyBinding, version: Ready, declarations: Declarations, after: Ready): Used {
-  // The binding is looked up by its title, because its index in a list may have changed.
-  const own = version.bindings.find((one) => titleOf(one) === titleOf(binding));
+function codeOf(binding: AnyBinding, version: Loaded, declarations: Declarations, after: Loaded): Used['code'] {
+  const own = namesakeIn(version, binding);
   const { name, element } = own === undefined ? exportOf(after, binding) : exportOf(version, own);
-  const { spec, models } = own ?? binding;
+  return declarations.neededBy(declarations.rootsOf(version.entry, name, element));
+}
+
+function usedBy(binding: AnyBinding, version: Ready, declarations: Declarations, code: Used['code']): Used {
+  const { spec, models } = namesakeIn(version, binding) ?? binding;
   const definitions = definitionsOf(version.loaded.home, spec, join(posix.dirname(spec), models[0]?.config ?? ''), version.home);
-  return { ...definitions, version, declarations, code: declarations.neededBy(declarations.rootsOf(version.entry, name, element)) };
+  return { ...definitions, version, declarations, code };
 }
 
 function pairingOf(binding: AnyBinding, old: Used, now: Used, changedFiles: readonly string[]): Omit<Pairing, 'isChanged' | 'root'> {

@@ -1,5 +1,5 @@
 /** What the caller of a review provides. */
-import type { ModelReview } from './model-node.ts';
+import type { ModelReview } from './job.ts';
 
 export interface ReviewRequest {
   readonly cwd: string;

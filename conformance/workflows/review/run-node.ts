@@ -10,7 +10,7 @@ import { BINDING_FILES, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
 import { isOfBinding } from './checks-node.ts';
 import { compareModels } from './compare-node.ts';
-import { emptyReview, type ModelChange, type ModelReview } from './model-node.ts';
+import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
 import { type Slips, slipsOf } from './mutants-node.ts';
 import type { Apart, Counterpart, Side } from './places-node.ts';
 import { type Plan, planned } from './plan-node.ts';
@@ -43,6 +43,11 @@ export interface ActionChange extends Omit<ModelChange, 'side'> {
 
 const SIDES = { code: ['code'], specification: ['specification'], both: ['code', 'specification'] } as const;
 
+/** An example without a path counts as farther than any path. */
+function distanceOf({ example }: Pick<ModelChange, 'example'>): number {
+  return example.state === undefined ? example.path.length : Number.MAX_SAFE_INTEGER;
+}
+
 /** Merges the changes of all models, and keeps the shortest example of each. Changes that the specification refutes come first. */
 export function changesOf({ models }: Review): readonly ActionChange[] {
   const found = new Map<string, ActionChange>();
@@ -50,7 +55,7 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
     for (const change of changes) {
       const key = `${change.action} ${change.kind}`;
       const known = found.get(key);
-      const isNearer = known === undefined || change.example.path.length < known.example.path.length;
+      const isNearer = known === undefined || distanceOf(change) < distanceOf(known);
       const nearest = isNearer ? { ...change, model: name } : known;
       // A step that changed in both code and specification counts once.
       const earlier = changes.find((one) => one.action === change.action && one.kind === change.kind);
@@ -64,7 +69,7 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
       });
     }
   }
-  return [...found.values()].sort((a, b) => Number(b.refuted > 0) - Number(a.refuted > 0) || a.example.path.length - b.example.path.length);
+  return [...found.values()].sort((a, b) => Number(b.refuted > 0) - Number(a.refuted > 0) || distanceOf(a) - distanceOf(b));
 }
 
 /**
@@ -88,9 +93,9 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
   const entry = entryOf(repository, cwd, request.binding);
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-review-')));
   try {
-    const plan = await planned(repository, { ...request, range, until: Date.now() + request.seconds * 1000 }, entry, folder);
+    const plan = await planned(repository, { ...request, range }, entry, folder);
     watcher.onPlanned(plan.jobs.length);
-    const models = await compareModels(plan, workers, watcher);
+    const { models, dropped } = await compareModels(plan, workers, watcher);
     const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
     const fromHere = (one: Counterpart): Counterpart => ({ ...one, code: here(one.code), specification: here(one.specification) });
     const { slips, moreSlips, notes } = await slipsOf(request, watcher, plan, models);
@@ -98,7 +103,7 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
       names: range.names,
       models: [...models, ...uncompared(plan, model)],
       checks: plan.checks,
-      notRun: plan.notRun,
+      notRun: [...dropped, ...plan.notRun],
       counterparts: plan.counterparts.map(fromHere),
       counterpartsFor: (name, action) => plan.counterpartsFor(models.find((one) => one.name === name)?.binding ?? '', action).map(fromHere),
       besides: plan.besides.map((file) => repository.fromHere(file)),

@@ -2,17 +2,22 @@
 import { join } from 'node:path';
 import { isRaftBinding } from '../../clusters/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
-import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { expectedStates, isChild, modelsOf, type Selected } from '../../runner/index-node.ts';
+import { type AnyBinding, isDefault, titleOf } from '../../runner/index.ts';
+import { expectedStates, isChild, type Selected } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
-import { type CheckChange, changedChecks } from './checks-node.ts';
+import { allModelsOf, type CheckChange, changedChecks } from './checks-node.ts';
 import { changedDependency, isSameCode, isSelfContained } from './evidence-node.ts';
-import type { ModelJob } from './model-node.ts';
+import type { Method, ModelJob } from './job.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { ReviewRequest } from './request.ts';
 import type { Ready } from './versions-node.ts';
 
-export type ScopeOptions = ReviewRequest & Pick<ModelJob, 'until'> & { readonly range: Range };
+export type ScopeOptions = ReviewRequest & { readonly range: Range };
+
+export interface PlannedJob extends ModelJob {
+  /** An estimate of the model's size. */
+  readonly expectedStates: number;
+}
 
 export class Scope {
   readonly checks: readonly CheckChange[];
@@ -24,10 +29,10 @@ export class Scope {
   private readonly after: Ready;
   private readonly options: ScopeOptions;
   private readonly isSameCode: boolean;
-  private readonly common: Omit<ModelJob, 'binding' | 'model' | 'compares' | 'isExplored'>;
+  private readonly common: Omit<ModelJob, 'binding' | 'model' | 'method' | 'compares' | 'isExplored'>;
 
   constructor(repository: Repository, before: Ready, after: Ready, ts: Compiler, options: ScopeOptions) {
-    const { cwd, range, maxStates, until } = options;
+    const { cwd, range, maxStates, seconds } = options;
     const { root: working } = repository;
     const both = [before, after];
     this.before = before;
@@ -65,26 +70,27 @@ export class Scope {
       doubt: dependency && `${dependency} has changed, but both versions ran with the installed packages`,
       cwd,
       maxStates,
-      until,
+      milliseconds: seconds * 1000,
     };
   }
 
-  /** Divides the affected models of a binding into jobs, smallest first, and the names of the models that are not selected. */
+  /** Divides the affected models of a binding into jobs, and the names of the models that are not selected. */
   modelsFor(
     binding: AnyBinding,
     isDeclarationChanged: boolean,
-  ): { readonly jobs: readonly ModelJob[]; readonly notRun: readonly string[] } {
+  ): { readonly jobs: readonly PlannedJob[]; readonly notRun: readonly string[] } {
     const { after, common, options } = this;
     const title = titleOf(binding);
     const catalogue = { bindings: [binding], root: after.loaded.home };
     const mayDiffer = after.isOwn ? isDeclarationChanged || common.doubt !== undefined : !this.isSameCode;
     // A child process has no old version to run. Without an edit, it only has to match the specification.
     const code = isChild(binding) ? common.watched?.isEdited !== false : mayDiffer;
-    const affected = modelsOf(catalogue)
+    const affected = allModelsOf([binding])
       .map((one) => ({ ...one, compares: { code, ...this.specificationOf(one.name) } }))
       .filter(({ compares }) => mayDiffer || compares.spec || compares.checks);
-    const isChosen = ({ name, model }: Selected): boolean =>
-      !isRaftBinding(binding) && (options.model === undefined ? model.size === 'default' : [name, model.name].includes(options.model));
+    const isChosen = ({ name, model, wide }: Selected): boolean =>
+      !isRaftBinding(binding) &&
+      (options.model === undefined ? isDefault(model) || wide !== undefined : [name, model.name].includes(options.model));
     // Each of Lockstep's specifications is compared only once, preferably by a binding that matches it step for step.
     const isCovered =
       after.isOwn &&
@@ -93,16 +99,15 @@ export class Scope {
     const isExplored = after.isOwn && options.explored.includes(title);
     return {
       notRun: affected.filter((one) => !isChosen(one)).map(({ name }) => name),
-      jobs: affected
-        .filter(isChosen)
-        .sort((a, b) => expectedStates(catalogue, a) - expectedStates(catalogue, b))
-        .map(({ model, compares }) => ({
-          ...common,
-          binding: title,
-          model: model.name,
-          isExplored: isExplored && model.spec === undefined,
-          compares: { ...compares, spec: compares.spec && !isCovered },
-        })),
+      jobs: affected.filter(isChosen).map((one) => ({
+        ...common,
+        binding: title,
+        model: one.model.name,
+        method: methodOf(one),
+        expectedStates: expectedStates(catalogue, one),
+        isExplored: isExplored && one.model.spec === undefined,
+        compares: { ...one.compares, spec: one.compares.spec && !isCovered },
+      })),
     };
   }
 
@@ -116,6 +121,11 @@ export class Scope {
     // An operator that replaces a constant is among the checks, and it can change the steps too.
     return { spec: checks || before.checks.get(name)?.steps !== after.checks.get(name)?.steps, checks };
   }
+}
+
+function methodOf({ model, wide }: Selected): Method {
+  if (wide !== undefined) return 'wide';
+  return model.walks === undefined ? 'search' : 'walks';
 }
 
 /** The modules and the configuration of a model, relative to the root if they are in the snapshot. */

@@ -1,0 +1,110 @@
+/** The job of reviewing one model, and its result. Both are plain data, because they pass between threads. */
+import type { StateLink } from '../../explorer/index.ts';
+import type { DivergenceDocument } from '../../runner/index.ts';
+import type { ShownExample } from './examples-node.ts';
+import type { Change } from './graph.ts';
+import type { LinkedModel } from './links-node.ts';
+import type { Ready } from './versions-node.ts';
+import type { Watched } from './watch-node.ts';
+
+export interface ModelJob extends LinkedModel {
+  readonly cwd: string;
+  readonly before: Ready['loaded'];
+  readonly after: Ready['loaded'];
+  /** The title, such as `raft/step`. */
+  readonly binding: string;
+  /** The parts that may differ between the versions. `checks` are the properties and the bounds. */
+  readonly compares: { readonly code: boolean; readonly spec: boolean; readonly checks: boolean };
+  /** Undefined for Lockstep's own protocols, which read no files. */
+  readonly watched: Watched | undefined;
+  /** The reason why equal steps would not show that the code is unchanged, if that is known in advance. */
+  readonly doubt: string | undefined;
+  /** The folder in which a child process runs the new version. Undefined if that version is not checked out. */
+  readonly checkedOut: string | undefined;
+  readonly maxStates: number;
+  readonly method: Method;
+  /** The time that is left for the job, once its thread has loaded the versions. */
+  readonly milliseconds: number;
+}
+
+/** A search covers every reachable state of a model. Random walks and wide models are tests. */
+export type Method = 'search' | 'walks' | 'wide';
+
+/** Receives the number of states from time to time. It returns false if the job must end. */
+export type OnProgress = (states: number) => boolean;
+
+/** Thrown to end a check when the time is up. */
+export class TimeUp extends Error {}
+
+/** The folder in which a live system runs. */
+export function rootOf({ checkedOut, after }: ModelJob): string {
+  return checkedOut ?? after.home;
+}
+
+export const ONLY_NEW =
+  'the code runs in a child process, so only its new version was compared with the specification, and no mutants were tried';
+
+export const NEW_BINDING = 'the binding is new';
+
+export const NOT_CHECKED_OUT = 'a child process runs only in the working tree, so check out the version under review';
+
+/** Steps of one action that changed in the same way in one model. */
+export interface ModelChange extends Omit<Change, 'nearest'> {
+  /** `both` means that code and specification agree in each version, so both changed alike. */
+  readonly side: 'code' | 'specification' | 'both';
+  readonly example: ShownExample;
+  /** Opens the state before the step in the explorer. */
+  readonly link: StateLink | undefined;
+}
+
+export interface ModelReview {
+  /** For example, `raft/small`. */
+  readonly name: string;
+  readonly binding: string;
+  readonly method: Method;
+  readonly states: number;
+  readonly transitions: number;
+  readonly depth: number;
+  /** Whether the search or the test ran to its end. */
+  readonly complete: boolean;
+  readonly changes: readonly ModelChange[];
+  /** Identifies the steps of each version's code, for a comparison with another thread. */
+  readonly digests: { readonly before?: string | undefined; readonly after?: string | undefined };
+  /** The actions that the version under review takes. */
+  readonly taken: readonly string[];
+  /** A property that the new specification violates. It is only checked if the specification's steps, properties or bounds have changed. */
+  readonly violated?: Violated | undefined;
+  /** The properties that were left to `lockstep check`, if the others were checked. */
+  readonly notChecked?: readonly string[] | undefined;
+  /** Warnings about that check's configuration. */
+  readonly warnings?: readonly string[] | undefined;
+  /** The number of states in which the new code and the new specification differ. */
+  readonly refuted: number;
+  /** The first such difference, unless one of `changes` already shows it. */
+  readonly difference?: (DivergenceDocument & { readonly link: StateLink | undefined }) | undefined;
+  /** If a test has found that difference, the report that `conform` prints for it. */
+  readonly details?: string | undefined;
+  readonly seconds: number;
+  /** The reason why the model was not compared. */
+  readonly unread?: string | undefined;
+  /** The reason why a change of the code could not be looked for, or not in all states. */
+  readonly leftOut?: string | undefined;
+  /** The reason why the code may have states that the comparison did not tell apart. */
+  readonly unproved?: string | undefined;
+  /** False if only a sample of the orders of sets, maps and object keys was explored. */
+  readonly hasAllOrders?: boolean;
+}
+
+/** A violated property, and a shortest path to the violation. */
+export interface Violated {
+  readonly property: string;
+  readonly path: readonly string[];
+  /** Opens the violating state in the explorer. */
+  readonly link: StateLink | undefined;
+}
+
+/** The review of a model in which nothing was compared. */
+export function emptyReview(name: string, binding: string, method: Method = 'search'): ModelReview {
+  const counts = { states: 0, transitions: 0, depth: 0, refuted: 0, seconds: 0 };
+  return { name, binding, method, ...counts, complete: false, changes: [], digests: {}, taken: [] };
+}

@@ -1,0 +1,202 @@
+/**
+ * Reviews a model that is too large for a search: one with random walks, or a wide model. The new version first takes the test that `conform`
+ * gives it. If it passes, it is compared with the old version in the states of that test.
+ */
+import { createHash } from 'node:crypto';
+import type { Tagged } from '../../../src/core/index.ts';
+import type { Program } from '../../checker/index.ts';
+import { endOf, stepDifference } from '../../explorer/index.ts';
+import {
+  type AnyBinding,
+  type Binding,
+  DEFAULT_SEED,
+  type Divergence,
+  divergenceDocument,
+  divergenceText,
+  finished,
+  type LockstepProgress,
+  type LockstepResult,
+  type OnPair,
+  reportModel,
+  searchWaiting,
+  stoppedResult,
+  type Waiting,
+} from '../../runner/index.ts';
+import { checkLive, isChild, isLive, type Selected, testWide } from '../../runner/index-node.ts';
+import { messageOf } from '../../support/index.ts';
+import { Inspection } from '../conform/inspection.ts';
+import { type Bound, boundAlike, boundTo, namesOf, newModel, OldVersionError, selectedIn } from './bounds-node.ts';
+import { identityOf, Labels } from './graph.ts';
+import { type ModelJob, type ModelReview, NEW_BINDING, NOT_CHECKED_OUT, ONLY_NEW, type OnProgress, rootOf, TimeUp } from './job.ts';
+import { reviewLink } from './links-node.ts';
+import { SampledChanges } from './sampled-node.ts';
+import { type Identity, Recorder, type Trails } from './trails.ts';
+
+/** @param before undefined if the binding is new @throws TlaError if the new version cannot be loaded */
+export async function testModel(
+  job: ModelJob,
+  before: AnyBinding | undefined,
+  after: AnyBinding,
+  onProgress: OnProgress,
+): Promise<Partial<ModelReview>> {
+  if (isChild(after) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
+  const test = new ModelTest(job, selectedIn(after, job), onProgress);
+  let found: Partial<ModelReview> = {};
+  try {
+    const own = await test.run(boundTo(after, await newModel(job, after)), job.compares.checks || job.compares.spec);
+    found = findingsOf(job, own);
+    if (own.result.verdict !== 'identical') return found;
+    if (before === undefined) return { ...found, leftOut: NEW_BINDING };
+    const { leftOut = found.leftOut, ...compared } = await test.compare(before, own);
+    return { ...found, ...compared, leftOut, complete: true };
+  } catch (error) {
+    if (error instanceof TimeUp) return { states: test.states, ...found, leftOut: 'the time limit was reached' };
+    if (error instanceof OldVersionError) return { ...found, leftOut: `the earlier version does not run: ${error.message}` };
+    throw error;
+  }
+}
+
+/** The test of one version. */
+interface Tested {
+  readonly version: Bound;
+  readonly result: LockstepResult;
+  trails(identity: Identity): Trails | undefined;
+}
+
+/** What the test of the new version shows by itself. */
+function findingsOf(job: ModelJob, { version, result }: Tested): Partial<ModelReview> {
+  const { states, transitions, depth, divergence, violation, message, live, properties } = result;
+  const counts = { states, transitions, depth };
+  if (divergence !== undefined) return { ...counts, ...refutation(job, version, divergence), complete: true };
+  if (violation === undefined) return { ...counts, leftOut: message ?? live?.pending, notChecked: properties?.notChecked };
+  const path = violation.path.slice(1).flatMap(({ label }) => label ?? []);
+  return { ...counts, violated: { property: violation.name, path, link: undefined } };
+}
+
+function refutation(job: ModelJob, version: Bound, divergence: Divergence): Partial<ModelReview> {
+  const shown = reportModel(version.model);
+  const way = divergence.path.map(({ values }) => values);
+  // A link can only name a model that has a configuration of its own.
+  const difference = job.method === 'wide' ? undefined : stepDifference(shown, divergence);
+  const link = difference && reviewLink(job, { ...version, find: (machine) => endOf(machine, way) }, undefined, difference);
+  return {
+    refuted: 1,
+    difference: { ...divergenceDocument(version.model, divergence, undefined), link },
+    details: divergenceText(shown, divergence, { code: undefined, notes: [], shortest: false }).trimEnd(),
+  };
+}
+
+class ModelTest {
+  /** The number of states that the latest test has reported. */
+  states = 0;
+  private readonly labels: Labels = new Labels();
+  private readonly job: ModelJob;
+  private readonly selected: Selected;
+  private readonly onProgress: OnProgress;
+
+  constructor(job: ModelJob, selected: Selected, onProgress: OnProgress) {
+    this.job = job;
+    this.selected = selected;
+    this.onProgress = onProgress;
+  }
+
+  /** @throws TimeUp */
+  private readonly goOn = ({ states }: Pick<LockstepProgress, 'states'> = this): void => {
+    this.states = states;
+    if (!this.onProgress(states)) throw new TimeUp();
+  };
+
+  /** Tests a version against its own specification, with the settings of the new model. */
+  run(version: Bound, withProperties: boolean): Promise<Tested> {
+    const { binding } = version;
+    const { wide, model } = this.selected;
+    const onProgress = this.goOn;
+    let trails: Tested['trails'] = () => undefined;
+    const observers = <S, A extends Tagged>(): {
+      readonly recorder: Recorder<S, A>;
+      readonly inspection: Inspection<S, A>;
+      readonly onPair: OnPair<S, A>;
+    } => {
+      const recorder = new Recorder<S, A>(this.labels, isLive(binding) && binding.live.hasRaces);
+      const inspection = new Inspection<S, A>(version.model, binding.relation ?? 'identical', withProperties, undefined);
+      trails = (identity) => recorder.trails(identity);
+      const onPair: OnPair<S, A> = (pair, path, around) => {
+        inspection.visit({ pair, path, ...around });
+        (wide === undefined ? recorder.onWalk : recorder.onWide)(pair, path, around);
+      };
+      return { recorder, inspection, onPair };
+    };
+    function* walked<S, A extends Tagged>(program: Program, typed: Binding<S, A>): Waiting<LockstepResult> {
+      const { inspection, onPair } = observers<S, A>();
+      return inspection.judged(yield* searchWaiting(program, typed, { walks: model.walks, onProgress }, onPair));
+    }
+    const pure = async <S, A extends Tagged>(program: Program, typed: Binding<S, A>): Promise<LockstepResult> => {
+      if (wide === undefined) return finished(walked(program, typed));
+      const { recorder, inspection, onPair } = observers<S, A>();
+      // The old version may have no generator.
+      const generated = binding !== this.selected.binding && typed.wide?.states === undefined ? 0 : wide.generated;
+      const options = { far: wide.far, generated, seed: DEFAULT_SEED, onProgress, onRun: recorder.onRun };
+      return inspection.judged(await testWide(program, typed, options, onPair));
+    };
+    const options = {
+      root: rootOf(this.job),
+      detectsGrowth: false,
+      keepsAllKeys: true,
+      exportAs: undefined,
+      stopped: stoppedResult,
+      onProgress,
+    };
+    return version.program.run(async (program) => {
+      const result = isLive(binding)
+        ? (await checkLive(program, binding, { ...options, search: (started) => walked(program, started) })).result
+        : await binding.open((typed) => pure(program, typed));
+      return { version, result, trails };
+    });
+  }
+
+  /** Finds the steps that have changed. @param own the test that the new version has passed @throws OldVersionError */
+  async compare(before: AnyBinding, own: Tested): Promise<Partial<ModelReview>> {
+    const { job, labels } = this;
+    const { binding: after } = own.version;
+    const hasChild = [before, after].some(isChild);
+    const code = job.compares.code && !hasChild;
+    const leftOut = job.compares.code && hasChild ? ONLY_NEW : undefined;
+    if (!code && !job.compares.spec) return { leftOut, digests: { after: this.digest(own) } };
+    const [old, now] = await boundAlike(job, before, after, own.version);
+    const variables = namesOf(now.model).filter((name) => namesOf(old.model).includes(name));
+    const changes = new SampledChanges({ old, now, variables, labels, maxStates: job.maxStates, goOn: () => this.goOn() });
+    const trails = (now === own.version ? own : await this.run(now, false)).trails(changes.identityIn(now));
+    if (trails === undefined) return { leftOut: 'the new version takes no step within the earlier bounds' };
+    const earlier = code ? await this.run(old, false).catch(blameOnOld) : undefined;
+    const oldTrails = earlier?.trails(changes.identityIn(old));
+    if (job.compares.spec) changes.inSpecification(trails);
+    if (oldTrails !== undefined) changes.inCode(oldTrails, trails);
+    const { divergence, message } = earlier?.result ?? {};
+    if (divergence !== undefined) changes.mended(divergence);
+    return {
+      changes: changes.all(),
+      digests: { before: earlier && this.digest(earlier), after: this.digest(own) },
+      leftOut: leftOut ?? (message && `in the earlier version, ${message}`) ?? changes.leftOut ?? unreported(earlier, own),
+    };
+  }
+
+  /** Uses the texts of the labels, because the ids of values and labels differ between threads. */
+  private digest({ version, result, trails }: Tested): string | undefined {
+    if (this.job.watched === undefined) return undefined;
+    const runs = trails(identityOf(version.model.heap, []))?.runs.map((run) => run.map(({ label }) => this.labels.texts[label]));
+    return createHash('sha256')
+      .update(JSON.stringify([result.states, result.transitions, runs]))
+      .digest('hex');
+  }
+}
+
+function blameOnOld(error: unknown): never {
+  throw error instanceof TimeUp ? error : new OldVersionError(messageOf(error));
+}
+
+/** The specification supplies any variable that `read` leaves out, so the steps stay the same when the binding drops a variable. */
+function unreported(old: Tested | undefined, now: Tested): string | undefined {
+  const dropped =
+    now.result.live?.notCompared.filter((name) => old !== undefined && old.result.live?.notCompared.includes(name) !== true) ?? [];
+  return dropped.length > 0 ? `the binding no longer reads ${dropped.join(', ')} from the code` : undefined;
+}
