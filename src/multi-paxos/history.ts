@@ -37,7 +37,10 @@ function withVotes(cast: readonly Cast[], i: string, before: MultiPaxosState, af
   let result = cast;
   for (const n of changedPlaces(before.votes, after.votes)) {
     const slot = Base(after) + n + 1;
-    const { bal, val } = VoteOf(after, slot);
+    const vote = VoteOf(after, slot);
+    // `changedPlaces` compares by identity, and a model that caches its steps may return equal copies of the old votes.
+    if (compare(vote, VoteOf(before, slot)) === 0) continue;
+    const { bal, val } = vote;
     if (val !== undefined) result = insert(result, { acc: i, slot, bal, val });
   }
   return result;
@@ -45,11 +48,11 @@ function withVotes(cast: readonly Cast[], i: string, before: MultiPaxosState, af
 
 /**
  * MultiPaxos!CommittedBy: the committed log after a leader commits up to slot n. A conflicting entry is overwritten, so that the properties
- * detect it.
+ * detect it. That includes the slots that the leader had committed before, because it may have learned a wrong value as a follower.
  */
 function CommittedBy(s: MultiPaxosState, n: Slot, committed: readonly Entry[]): readonly Entry[] {
   let result = committed;
-  for (let k = s.commit + 1; k <= n; k++) {
+  for (let k = Base(s) + 1; k <= n; k++) {
     const { val } = VoteOf(s, k);
     if (val !== undefined && compare(result[k - 1], val) !== 0) result = result.toSpliced(k - 1, 1, val);
   }
