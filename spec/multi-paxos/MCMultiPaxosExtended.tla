@@ -81,4 +81,28 @@ LearnedFirst == TopBallot > 1 => \E i \in Replica \ {r1} : commit[i] > 0
 FewBallots ==
     /\ maxBal[r1] \notin 2 .. FirstByName - 1
     /\ \A m \in msgs : m.type = "1b" \/ (m.type = "2b" /\ m.bal > 1) => m.from = r1
+
+-----------------------------------------------------------------------------
+\* Wide models, which have up to nine replicas r1, r2, ... and the changes c1, c2, ...
+
+\* The elements of S whose names are the prefix and a number, in the order of their numbers.
+Numbered(prefix, S) ==
+    LET named(k) == {x \in S : ToString(x) = prefix \o ToString(k)}
+    IN  [k \in {n \in 1 .. Cardinality(S) : named(n) # {}} |-> CHOOSE x \in named(k) : TRUE]
+
+\* Values for Order, SortedReplicas and NameCodes.
+FirstVotersLead == Numbered("r", FirstVoters)
+NumberedReplicas == Numbered("r", Replica)
+NumberedCodes(i) == <<114, 48 + CHOOSE k \in DOMAIN NumberedReplicas : NumberedReplicas[k] = i>>
+
+\* Replaces Base, whose cost grows with the square of the log's length. ForgottenIsInSnapshot says that the two are equal.
+SnapshotSlot(i) == snapshot[i].slot
+
+\* A value for Change. With n replicas, command ck names the first k if k <= n, and otherwise all but the first k - n. So the voter sets
+\* have every size, and may be nested, overlap or be disjoint.
+FirstOrLast ==
+    LET changes == Numbered("c", Value)
+        n == Cardinality(Replica)
+        voters(k) == {NumberedReplicas[m] : m \in IF k <= n THEN 1 .. k ELSE k - n + 1 .. n}
+    IN  [v \in {changes[k] : k \in DOMAIN changes} |-> voters(CHOOSE k \in DOMAIN changes : changes[k] = v)]
 =============================================================================

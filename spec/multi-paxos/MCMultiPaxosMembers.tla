@@ -20,6 +20,9 @@ LearnsAndJoins == v1 :> {r1} @@ v2 :> {r1, r2}
 \* For random walks: all three replicas vote, or the last two do.
 AllOrLastTwo == v1 :> {r1, r2, r3} @@ v2 :> {r2, r3}
 
+\* For wide models: the third replica joins the first two, or leaves them.
+TwoOrThree == v1 :> {r1, r2} @@ v2 :> {r1, r2, r3}
+
 \* Values for Order: the second replica alone, or before the first.
 SecondLeads == <<r2>>
 SecondLeadsFirst == <<r2, r1>>

@@ -122,7 +122,9 @@ function isReasonToRun(c: MultiPaxosModelConfig, a: Action, s: MultiPaxosState, 
 /** Whether a leader has committed a slot that changes the voters of the next slots. */
 function hasNewVoters(c: MultiPaxosModelConfig, a: Action, before: MultiPaxosState, after: MultiPaxosState): boolean {
   const isOutbid = a.type === 'Receive' && 'bal' in a.m && a.m.bal > before.maxBal;
-  return before.phase !== 'idle' && !isOutbid && compare(Electorates(c, before), Electorates(c, after)) !== 0;
+  // A candidate may learn of new voters from a snapshot. `isReasonToRun` covers that case.
+  const isSnapshot = a.type === 'Receive' && (a.m.type === 'Snapshot' || a.m.type === 'SnapshotChunk');
+  return before.phase !== 'idle' && !isOutbid && !isSnapshot && compare(Electorates(c, before), Electorates(c, after)) !== 0;
 }
 
 /**
