@@ -91,4 +91,26 @@ NoNewPreVotes == \A m \in msgs : m.type = "RequestPreVoteRequest" => m.term <= 1
 
 \* s1 sends entries only to s2, and s2 only to s3.
 FromOneToNext == \A m \in msgs : m.type = "AppendEntriesRequest" => (m.leaderId = s1 /\ m.to = s2) \/ (m.leaderId = s2 /\ m.to = s3)
+
+\* For wide models: more values for Electable, TimeoutOf and LeaseTimeOf.
+\* @type: Seq(Set(SERVER));
+AnyoneFor26Terms == AnyoneAlways \o AnyoneAlways
+\* @type: Seq(Set(SERVER));
+AnyoneFor260Terms ==
+    LET \* @type: Seq(Set(SERVER));
+        twice == AnyoneFor26Terms \o AnyoneFor26Terms
+    IN  twice \o twice \o twice \o twice \o twice
+ShorterOnSecond == [i \in Server |-> IF i = s2 THEN 90 ELSE 300]
+ShorterLeaseOnSecond == [i \in Server |-> IF i = s2 THEN 80 ELSE 270]
+
+\* Replaces CommittedBy in wide models with large indexes. It is the same, except that the history may end before the snapshot does.
+CommittedAfterGap(i, n) ==
+    LET \* @type: (Int, $entry) => $commit;
+        CommitOf(k, entry) ==
+            IF Base(i) + k <= Len(committed) /\ committed[Base(i) + k].entry = entry
+            THEN committed[Base(i) + k]
+            ELSE [entry |-> entry, term |-> currentTerm[i]]
+    IN  SubSeq(committed, 1, Min2(Base(i), Len(committed)))
+        \o MapSeq(CommitOf, SubSeq(log[i], 1, n - Base(i)))
+        \o SubSeq(committed, n + 1, Len(committed))
 =============================================================================

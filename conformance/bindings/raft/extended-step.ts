@@ -21,7 +21,10 @@ function moreOwed(specStep: StepOf<ServerAction>, a: Action, after: code.RaftSta
   // A repeated message does not change the network, so the duty to repeat it is tested in an empty network.
   const again = (action: ServerAction): readonly Owed[] => owedIn<never>(none(), once(specStep(action)));
   return match<Action, readonly Owed[]>(a)
-    .with({ type: 'ClientRead' }, ({ i, r }) => ['FollowerRead', 'RequestReadIndex'].map((type) => once(specStep({ type, i, r }))))
+    .with({ type: 'ClientRead' }, ({ i, r }) =>
+      // No client uses a name twice, so that event never occurs for a read that the server still asks about.
+      code.extendedOf(before).asking.includes(r) ? [] : ['FollowerRead', 'RequestReadIndex'].map((type) => once(specStep({ type, i, r }))),
+    )
     .with({ type: 'HeartbeatTimeout' }, ({ i }) => code.extendedOf(after).asking.flatMap((r) => again({ type: 'RequestReadIndex', i, r })))
     .with({ type: 'Receive', m: { type: 'SnapshotChunkResponse' } }, ({ i, m: { from: j } }) =>
       code.extendedOf(after).offsets[j] === code.extendedOf(before).offsets[j] ? [] : again({ type: 'SendSnapshotChunk', i, j }),

@@ -3,7 +3,7 @@
  * and `plan` reports which ones.
  */
 import { match } from 'ts-pattern';
-import { at, kept, type Model, mapOf } from '../../../src/core/index.ts';
+import { at, find, kept, type Model, mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
   delivery,
@@ -80,10 +80,14 @@ function isCaughtUp(j: string, a: Received, before: RaftState, after: RaftState)
   return Math.max(acknowledged, before.matchIndex[j] ?? 0) === LastIndex(after);
 }
 
+/** A search interns its messages, so the first test mostly decides. Those of a generated state are equal only by value. */
+function isIn(network: ObservedRaft['network'], m: RaftMessage): boolean {
+  return network.includes(m) || find(network, m) !== undefined;
+}
+
 function newRequests(to: ObservedRaft, from: ObservedRaft): readonly Extract<RaftMessage, { readonly type: 'AppendEntriesRequest' }>[] {
   if (to.network === from.network) return [];
-  const old = new Set(from.network);
-  return to.network.flatMap((m) => (m.type === 'AppendEntriesRequest' && !old.has(m) ? [m] : []));
+  return to.network.flatMap((m) => (m.type === 'AppendEntriesRequest' && !isIn(from.network, m) ? [m] : []));
 }
 
 function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties']> {
