@@ -135,7 +135,8 @@ function leader(scene: Scene, server: Server): Server {
   const { draw, c, past, isSettled } = scene;
   const { id, line, config, state } = server;
   const [base, last] = [state.snapshot.lastIncludedIndex, endOf(past, line)];
-  const behind = [base, base - 2, base - (c.maxRetained ?? 0), past.origin.lastIncludedIndex];
+  const retainedFrom = Math.max(past.origin.lastIncludedIndex, base - (c.maxRetained ?? 0));
+  const behind = [base, base - 2, retainedFrom, retainedFrom - 1];
   const target = Math.min(last, near(draw, [state.commitIndex + 1, last], state.commitIndex + 1, last + 1));
   const ahead = edgeOfQuorum(scene, config, id);
   const matchIndex = mapOf(c.servers, (j) => {
@@ -196,13 +197,13 @@ function extended(scene: Scene, { line, state }: Server): Extended {
 function inRole(scene: Scene, id: string): Server {
   const { draw, past } = scene;
   const first = past.origin.lastIncludedIndex;
-  const role = draw.pick(['follower', 'follower', 'leader', 'leader', 'candidate'] as const);
+  const role = draw.pick(['follower', 'follower', 'leader', 'leader', 'leader', 'candidate'] as const);
   const { term, log } = draw.pick(past.reigns);
   const line = role === 'leader' ? log : log.slice(0, upTo(draw, log.length));
   const [last, configIndex] = [endOf(past, line), configIndexOf(past, line)];
   // A leader's guards turn on an entry of its term and on its configuration. A follower needs uncommitted entries to have conflicts.
   const ownFrom = first + line.findLastIndex((entry) => entry.term < term) + 2;
-  const marks = role === 'leader' ? [last, last - 1, last - 3, ownFrom, configIndex - 1] : [first, last, ownFrom - 2, configIndex];
+  const marks = role === 'leader' ? [last, last, last - 1, last - 3, ownFrom, configIndex - 1] : [first, last, ownFrom - 2, configIndex];
   const currentTerm = role === 'leader' ? term : Math.max(term, draw.pick(past.reigns).term);
   const server = follower(scene, id, currentTerm, line, near(draw, marks, first, last));
   if (role === 'follower') return server;

@@ -8,21 +8,28 @@ import { raftExtendedConfig } from './extended.ts';
 import { raftLeaseConfig } from './leases.ts';
 import { MAX_RECORDED_INDEX, raftState } from './wide-states.ts';
 
-/** The actions and events that depose a leader, stop its work, or shrink its cluster. */
-const RARE = ['Restart', 'TransferLeadership', 'RemoveServer', 'ChangeVoters'];
+/** The actions and events that depose a leader, stop its work, or change its voters. */
+const RARE = ['Restart', 'TransferLeadership', 'AddServer', 'RemoveServer', 'ChangeVoters'];
 const RARE_ACTIONS = [...RARE, 'Timeout', 'LoseQuorum'];
 const RARE_EVENTS = [...RARE, 'ElectionTimeout', 'QuorumTimeout'];
 
-function far(count: number, depth: number, rare: readonly string[]): FarRuns {
-  return { count, depth, rare };
+/** One short run, because generated states show more in the same time. */
+function far(depth: number, rare: readonly string[]): FarRuns {
+  return { count: 1, depth, rare };
 }
 
-/** Every server may do everything. In far runs, the first `voters` vote, the next is a learner, and any others may join. */
+/**
+ * In far runs, the first `voters` vote, the next server is a learner, and any others may join. Generated servers are all alike, so it is
+ * enough that a few may crash, take over or be removed. Those actions are almost always enabled, and would take most of the time.
+ */
 function cluster(servers: number, voters: number): readonly string[] {
   const all = setOf('s', servers);
-  const newVoters = ['{s2}', `{s1, s${servers}}`, setOf('s', Math.ceil(servers / 2)), setOf('s', servers - 1), all];
+  const newVoters = ['{s2}', '{s1, s3}', setOf('s', Math.ceil(servers / 2)), setOf('s', servers - 1), all];
   return [
-    ...['Server', 'Crashable', 'Applying', 'Compacting', 'Transferable', 'Removable'].map((name) => `${name} = ${all}`),
+    ...['Server', 'Applying', 'Compacting'].map((name) => `${name} = ${all}`),
+    'Crashable = {s1}',
+    `Transferable = {s1, s${servers}}`,
+    `Removable = {s1, s2, s${servers}}`,
     `InitVoters = ${setOf('s', voters)}`,
     `InitLearners = {s${voters + 1}}`,
     `NewVoters = {${newVoters.join(', ')}}`,
@@ -32,6 +39,7 @@ function cluster(servers: number, voters: number): readonly string[] {
 
 const RECORDED = [`MaxIndex = ${MAX_RECORDED_INDEX}`];
 const LARGE_INDEXES = ['MaxIndex = 100000', 'CommittedBy <- CommittedAfterGap'];
+const TWO_VALUES = 'Value = {"", v1}';
 const MANY_READS = `Read = ${setOf('r', 12)}`;
 /** Each term is an action of every server, so only small clusters have many. */
 const [SOME_TERMS, MANY_TERMS] = ['Electable <- AnyoneFor26Terms', 'Electable <- AnyoneFor260Terms'];
@@ -69,26 +77,26 @@ export const raftWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSettled
   {
     name: 'wide_9',
     config: PLAIN,
-    constants: [...cluster(9, 6), ...LARGE_INDEXES, ...UNPIPELINED, SOME_TERMS, 'MaxEntries = 40'],
-    far: far(1, 300, RARE_ACTIONS),
+    constants: [...cluster(9, 2), ...LARGE_INDEXES, ...UNPIPELINED, SOME_TERMS, TWO_VALUES, 'MaxEntries = 40'],
+    far: far(160, RARE_ACTIONS),
     generated: 80,
   },
   {
     name: 'wide_4',
     config: PLAIN,
     constants: [...cluster(4, 2), ...RECORDED, SOME_TERMS, MANY_READS, 'MaxEntries = 11', 'PreVote = FALSE', 'NoOp = FALSE'],
-    far: far(1, 300, RARE_ACTIONS),
-    generated: 80,
+    far: far(200, RARE_ACTIONS),
+    generated: 100,
   },
 ]);
 
 export const raftStepWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSettled: true }, [
   {
-    name: 'wide_7',
+    name: 'wide_4',
     config: PLAIN,
-    constants: [...cluster(7, 6), ...LARGE_INDEXES, MANY_TERMS],
-    far: far(1, 200, RARE_EVENTS),
-    generated: 60,
+    constants: [...cluster(4, 3), ...LARGE_INDEXES, MANY_TERMS, TWO_VALUES],
+    far: far(120, RARE_EVENTS),
+    generated: 80,
   },
 ]);
 
@@ -96,8 +104,8 @@ export const raftLeaseWide: Wide<ObservedRaft, Tagged> = wide(raftLeaseConfig, {
   {
     name: 'wide_4',
     config: TIMED,
-    constants: [...cluster(4, 3), ...RECORDED, ...leases(3, '{90}'), ...MIXED_TIMES, SOME_TERMS],
-    far: far(1, 300, RARE_ACTIONS),
+    constants: [...cluster(4, 2), ...RECORDED, ...leases(3, '{1, 90}'), ...MIXED_TIMES, SOME_TERMS],
+    far: far(160, RARE_ACTIONS),
     generated: 60,
   },
 ]);
@@ -106,25 +114,35 @@ export const raftExtendedWide: Wide<ObservedRaft, Tagged> = wide(raftExtendedCon
   {
     name: 'wide_6',
     config: EXTENDED,
-    constants: [...cluster(6, 4), ...LARGE_INDEXES, ...leases(6, '{90}'), SOME_TERMS, MANY_READS, 'ChunkSize = 3', 'MaxRetained = 12'],
-    far: far(1, 300, RARE_ACTIONS),
-    generated: 80,
+    constants: [
+      ...cluster(6, 2),
+      ...LARGE_INDEXES,
+      ...leases(6, '{90}'),
+      SOME_TERMS,
+      TWO_VALUES,
+      'CheckQuorum = FALSE',
+      'ChunkSize = 3',
+      'MaxRetained = 12',
+    ],
+    far: far(160, RARE_ACTIONS),
+    generated: 90,
   },
   {
-    name: 'wide_2',
+    name: 'wide_3',
     config: EXTENDED,
     constants: [
-      ...cluster(2, 1),
+      ...cluster(3, 1),
       ...LARGE_INDEXES,
-      ...UNPIPELINED,
       MANY_TERMS,
+      MANY_READS,
+      'Pipelining = FALSE',
       'LeaseTime = 0',
       'MaxEntries = 20',
       'ChunkSize = 0',
       'MaxRetained = 70',
     ],
-    far: far(1, 300, RARE_ACTIONS),
-    generated: 80,
+    far: far(200, RARE_ACTIONS),
+    generated: 90,
   },
 ]);
 
@@ -133,33 +151,34 @@ export const raftExtendedStepWide: Wide<ObservedRaft, Tagged> = wide(raftExtende
     name: 'wide_5',
     config: EXTENDED,
     constants: [
-      ...cluster(5, 4),
+      ...cluster(5, 3),
       ...LARGE_INDEXES,
       ...leases(5, '{90}'),
-      MANY_TERMS,
+      SOME_TERMS,
+      TWO_VALUES,
       MANY_READS,
-      'MaxEntries = 11',
       'ChunkSize = 0',
       'MaxRetained = 0',
     ],
-    far: far(1, 200, RARE_EVENTS),
+    far: far(100, RARE_EVENTS),
     generated: 60,
   },
   {
     name: 'wide_8',
     config: EXTENDED,
     constants: [
-      ...cluster(8, 4),
+      ...cluster(8, 2),
       ...LARGE_INDEXES,
       ...UNPIPELINED,
       SOME_TERMS,
+      TWO_VALUES,
       'LeaseTime = 0',
       'PreVote = FALSE',
       'MaxEntries = 5',
       'ChunkSize = 10',
       'MaxRetained = 8',
     ],
-    far: far(1, 200, RARE_EVENTS),
+    far: far(80, RARE_EVENTS),
     generated: 40,
   },
 ]);
