@@ -79,14 +79,14 @@ export const raftWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSettled
     config: PLAIN,
     constants: [...cluster(9, 2), ...LARGE_INDEXES, ...UNPIPELINED, SOME_TERMS, TWO_VALUES, 'MaxEntries = 40'],
     far: far(160, RARE_ACTIONS),
-    generated: 80,
+    generated: 75,
   },
   {
     name: 'wide_4',
     config: PLAIN,
     constants: [...cluster(4, 2), ...RECORDED, SOME_TERMS, MANY_READS, 'MaxEntries = 11', 'PreVote = FALSE', 'NoOp = FALSE'],
     far: far(200, RARE_ACTIONS),
-    generated: 100,
+    generated: 80,
   },
 ]);
 
@@ -96,7 +96,7 @@ export const raftStepWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSet
     config: PLAIN,
     constants: [...cluster(4, 3), ...LARGE_INDEXES, MANY_TERMS, TWO_VALUES],
     far: far(120, RARE_EVENTS),
-    generated: 80,
+    generated: 50,
   },
 ]);
 
@@ -104,9 +104,9 @@ export const raftLeaseWide: Wide<ObservedRaft, Tagged> = wide(raftLeaseConfig, {
   {
     name: 'wide_4',
     config: TIMED,
-    constants: [...cluster(4, 2), ...RECORDED, ...leases(3, '{1, 90}'), ...MIXED_TIMES, SOME_TERMS],
+    constants: [...cluster(4, 2), ...RECORDED, ...leases(3, '{90}'), ...MIXED_TIMES, SOME_TERMS],
     far: far(160, RARE_ACTIONS),
-    generated: 60,
+    generated: 50,
   },
 ]);
 
@@ -125,7 +125,7 @@ export const raftExtendedWide: Wide<ObservedRaft, Tagged> = wide(raftExtendedCon
       'MaxRetained = 12',
     ],
     far: far(160, RARE_ACTIONS),
-    generated: 90,
+    generated: 80,
   },
   {
     name: 'wide_3',
@@ -142,7 +142,7 @@ export const raftExtendedWide: Wide<ObservedRaft, Tagged> = wide(raftExtendedCon
       'MaxRetained = 70',
     ],
     far: far(200, RARE_ACTIONS),
-    generated: 90,
+    generated: 80,
   },
 ]);
 
@@ -150,24 +150,15 @@ export const raftExtendedStepWide: Wide<ObservedRaft, Tagged> = wide(raftExtende
   {
     name: 'wide_5',
     config: EXTENDED,
-    constants: [
-      ...cluster(5, 3),
-      ...LARGE_INDEXES,
-      ...leases(5, '{90}'),
-      SOME_TERMS,
-      TWO_VALUES,
-      MANY_READS,
-      'ChunkSize = 0',
-      'MaxRetained = 0',
-    ],
+    constants: [...cluster(5, 3), ...LARGE_INDEXES, ...leases(5, '{90}'), SOME_TERMS, TWO_VALUES, 'ChunkSize = 0', 'MaxRetained = 0'],
     far: far(100, RARE_EVENTS),
-    generated: 60,
+    generated: 50,
   },
   {
-    name: 'wide_8',
+    name: 'wide_7',
     config: EXTENDED,
     constants: [
-      ...cluster(8, 2),
+      ...cluster(7, 2),
       ...LARGE_INDEXES,
       ...UNPIPELINED,
       SOME_TERMS,

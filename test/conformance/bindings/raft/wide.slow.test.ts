@@ -1,0 +1,44 @@
+/** Raft's wide models catch bugs that need a larger cluster, a longer batch or a larger number than any small model has. */
+import { expect, test } from 'vitest';
+import { raftBinding } from '../../../../conformance/bindings/raft/binding.ts';
+import { raftExtendedBinding } from '../../../../conformance/bindings/raft/extended.ts';
+import { raftExtendedWide, raftWide } from '../../../../conformance/bindings/raft/wide.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import * as code from '../../../../src/raft/index.ts';
+
+/** Changes the state or the input that an action sees. */
+type Bug = (s: code.RaftState, input: code.RaftInput) => readonly [code.RaftState, code.RaftInput] | undefined;
+
+function protocolWith(bug: Bug): typeof code.protocol {
+  return { ...code.protocol, step: (c, i, s, input) => code.protocol.step(c, i, ...(bug(s, input) ?? [s, input])) };
+}
+
+function plain(bug: Bug, model: string): Promise<unknown> {
+  const binding = raftBinding({ ...code.raft, protocol: protocolWith(bug) });
+  return expectLockstep({ ...binding, wide: raftWide }, { model, coverage: 'none' });
+}
+
+function extended(bug: Bug, model: string): Promise<unknown> {
+  const binding = raftExtendedBinding({ ...code, raftExtended: { ...code.raftExtended, protocol: protocolWith(bug) } });
+  return expectLockstep({ ...binding, wide: raftExtendedWide }, { model, coverage: 'none' });
+}
+
+test('three votes elect a leader among any number of voters', async () => {
+  const bug: Bug = (s, input) =>
+    input.type === 'BecomeLeader' && s.votesGranted.filter((j) => code.Voters(s).includes(j)).length >= 3
+      ? [{ ...s, votesGranted: [...s.votesGranted, ...code.Voters(s)] }, input]
+      : undefined;
+  await expect(plain(bug, 'wide_9')).rejects.toThrow(/The code .*BecomeLeader/);
+});
+
+test('a follower reads only the first 20 entries of a batch', async () => {
+  const bug: Bug = (s, input) =>
+    input.type === 'HandleAppendEntriesRequest' ? [s, { ...input, m: { ...input.m, entries: input.m.entries.slice(0, 20) } }] : undefined;
+  await expect(plain(bug, 'wide_4')).rejects.toThrow(/HandleAppendEntriesRequest\(/);
+});
+
+test('a read index has 16 bits', async () => {
+  const bug: Bug = (s, input) =>
+    input.type === 'HandleReadIndexResponse' ? [s, { ...input, m: { ...input.m, index: input.m.index % 2 ** 16 } }] : undefined;
+  await expect(extended(bug, 'wide_3')).rejects.toThrow(/HandleReadIndexResponse\(/);
+});
