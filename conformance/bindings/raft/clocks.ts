@@ -1,5 +1,5 @@
 /** Adds the passing of time to a model of Raft's servers. */
-import { at, kept, type Model, mapOf, type Tagged } from '../../../src/core/index.ts';
+import { at, kept, type Model, mapOf, same, type Tagged } from '../../../src/core/index.ts';
 import type { ObservedRaft, RaftState } from '../../../src/raft/index.ts';
 import type { Tla, TlaValue } from '../../runner/index.ts';
 
@@ -39,8 +39,12 @@ export function withClocks<A extends Tagged>(
   return {
     init: () => code.init(),
     actions: (s) => [...code.actions(s), ...elapses],
-    next: (s, action) =>
-      isElapse(action) ? { ...s, processes: mapOf(servers, (i) => elapse(i, at(s.processes, i), at(action.d, i))) } : code.next(s, action),
+    next(s, action) {
+      if (!isElapse(action)) return code.next(s, action);
+      const processes = mapOf(servers, (i) => elapse(i, at(s.processes, i), at(action.d, i)));
+      // A far run skips the steps that change nothing, and tells them by identity.
+      return { ...s, processes: same(s.processes, processes) };
+    },
   };
 }
 

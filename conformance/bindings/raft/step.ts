@@ -75,8 +75,9 @@ function steps(specStep: StepOf<ServerAction>, config: RaftModelConfig, own: Raf
 }
 
 /** True if the leader knows, after this message, that voter j has its whole log. */
-function isCaughtUp(j: string, a: Received, before: RaftState, after: RaftState): boolean {
-  const acknowledged = a.m.type === 'AppendEntriesResponse' && a.m.success && a.m.from === j ? a.m.matchIndex : 0;
+function isCaughtUp(j: string, { m }: Received, before: RaftState, after: RaftState): boolean {
+  const isSuccess = m.type === 'InstallSnapshotResponse' || (m.type === 'AppendEntriesResponse' && m.success);
+  const acknowledged = isSuccess && m.from === j ? m.matchIndex : 0;
   return Math.max(acknowledged, before.matchIndex[j] ?? 0) === LastIndex(after);
 }
 

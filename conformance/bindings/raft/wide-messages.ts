@@ -2,6 +2,7 @@
 import type { Index, RaftModelConfig, Role, ServerMessage, Snapshot, Term } from '../../../src/raft/index.ts';
 import { sharedLength } from '../common/wide.ts';
 import { between, commands, configIndexOf, endOf, type Line, near, snapshotAt, termAt } from './wide-past.ts';
+import { isElector } from './wide-quorums.ts';
 import { otherThan, type Scene, type Server, timesOf } from './wide-servers.ts';
 
 /** What a message is made from. */
@@ -146,6 +147,14 @@ function lineFor({ draw, past, isSettled }: Scene, { line, state }: Server): Lin
 
 const FROM_LEADER: readonly ServerMessage['type'][] = ['AppendEntriesRequest', 'InstallSnapshotRequest', 'SnapshotChunkRequest'];
 
+/** A reply matters most if it comes from the successor, or from a voter that the next commit still needs. */
+function senderFor(scene: Scene, { id, line, config, state }: Server): string {
+  const { draw, c, past } = scene;
+  if (state.transferee !== undefined && draw.oneIn(3)) return state.transferee;
+  const lagging = c.servers.filter((j) => j !== id && isElector(config, j) && (state.matchIndex[j] ?? 0) < endOf(past, line));
+  return state.state === 'Leader' && lagging.length > 0 && draw.oneIn(2) ? draw.pick(lagging) : otherThan(scene, id);
+}
+
 export function messageFor(scene: Scene, receiver: Server): ServerMessage {
   const { draw, c, past } = scene;
   const { state, currentTerm } = receiver.state;
@@ -154,12 +163,15 @@ export function messageFor(scene: Scene, receiver: Server): ServerMessage {
   const make = draw.pick(isUnusual ? [...new Set(Object.values(byRole).flat())] : byRole[state]);
   const line = lineFor(scene, receiver);
   const fork = past.origin.lastIncludedIndex + sharedLength(line, receiver.line);
-  const {
-    id: to,
-    state: { transferee },
-  } = receiver;
-  const from = transferee !== undefined && draw.oneIn(3) ? transferee : otherThan(scene, to);
-  const m = make({ ...scene, receiver, to, from, term: termFor(scene, receiver, isUnusual), line, fork });
+  const m = make({
+    ...scene,
+    receiver,
+    to: receiver.id,
+    from: senderFor(scene, receiver),
+    term: termFor(scene, receiver, isUnusual),
+    line,
+    fork,
+  });
   // A term has one leader.
   return state === 'Leader' && m.term === currentTerm && FROM_LEADER.includes(m.type) ? { ...m, term: currentTerm - 1 } : m;
 }

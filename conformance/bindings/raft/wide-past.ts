@@ -31,7 +31,7 @@ export function commands(draw: Draw, c: RaftModelConfig, count: number): readonl
 }
 
 /** Any number of voters. In a joint configuration, the old and the new voters may overlap in any way. */
-function configuration(draw: Draw, { servers }: RaftModelConfig): Configuration {
+export function configuration(draw: Draw, servers: readonly string[]): Configuration {
   const some = (): readonly string[] => {
     const count = servers.length - draw.below(draw.oneIn(2) ? servers.length : Math.min(4, servers.length));
     return shuffled(draw, servers).slice(0, count).toSorted(compare);
@@ -58,16 +58,16 @@ export function pastOf(draw: Draw, c: RaftModelConfig): Past {
   const term = 1 + before(draw, draw.oneIn(8) ? [2 ** 8, 2 ** 16] : terms, 5);
   const configOneIn = draw.pick([1000, 12, 6, 3]);
   const entry = (t: Term): Entry => {
-    if (draw.oneIn(configOneIn)) return { term: t, type: 'config', config: configuration(draw, c) };
+    if (draw.oneIn(configOneIn)) return { term: t, type: 'config', config: configuration(draw, c.servers) };
     return draw.oneIn(6) ? { term: t, type: 'noop' } : { term: t, type: 'value', value: draw.pick(c.values) };
   };
   const forks = reigns(draw, { leaders: c.servers, after: () => term, entry });
   const values = commands(draw, c, stem).map((value): Entry => ({ term, type: 'value', value }));
   const shared =
-    stem > 0 && draw.oneIn(2) ? values.with(draw.below(stem), { term, type: 'config', config: configuration(draw, c) }) : values;
+    stem > 0 && draw.oneIn(2) ? values.with(draw.below(stem), { term, type: 'config', config: configuration(draw, c.servers) }) : values;
   const lastIncludedTerm = lastIncludedIndex === 0 ? 0 : term;
   return {
-    origin: { lastIncludedIndex, lastIncludedTerm, config: configuration(draw, c), machine: commands(draw, c, size) },
+    origin: { lastIncludedIndex, lastIncludedTerm, config: configuration(draw, c.servers), machine: commands(draw, c, size) },
     reigns: forks.map((reign) => ({ ...reign, log: [...shared, ...reign.log] })),
   };
 }

@@ -7,6 +7,7 @@
 import { compare, type List, mapOf, none, spliced } from '../../../src/core/index.ts';
 import type {
   Configuration,
+  Entry,
   Extended,
   Index,
   Lease,
@@ -19,7 +20,19 @@ import type {
 } from '../../../src/raft/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { belowBoundary, upTo } from '../common/wide.ts';
-import { between, commands, configIndexOf, endOf, type Line, near, type Past, shuffled, snapshotAt, termAt } from './wide-past.ts';
+import {
+  between,
+  commands,
+  configIndexOf,
+  configuration,
+  endOf,
+  type Line,
+  near,
+  type Past,
+  shuffled,
+  snapshotAt,
+  termAt,
+} from './wide-past.ts';
 import { almostQuorum, bareQuorum, decides, isElector } from './wide-quorums.ts';
 
 /** What all parts of one generated state are made from. */
@@ -137,7 +150,7 @@ function leader(scene: Scene, server: Server): Server {
   const [base, last] = [state.snapshot.lastIncludedIndex, endOf(past, line)];
   const retainedFrom = Math.max(past.origin.lastIncludedIndex, base - (c.maxRetained ?? 0));
   const behind = [base, base - 2, retainedFrom, retainedFrom - 1];
-  const target = Math.min(last, near(draw, [state.commitIndex + 1, last], state.commitIndex + 1, last + 1));
+  const target = Math.min(last, near(draw, [state.commitIndex + 1, configIndexOf(past, line), last], state.commitIndex + 1, last + 1));
   const ahead = edgeOfQuorum(scene, config, id);
   const matchIndex = mapOf(c.servers, (j) => {
     if (j === id) return 0;
@@ -194,18 +207,25 @@ function extended(scene: Scene, { line, state }: Server): Extended {
   };
 }
 
+/** The entry of a leader that is changing the members. Half of these changes remove the leader itself. */
+function change({ draw, c }: Scene, id: string, term: Term): Entry {
+  return { term, type: 'config', config: configuration(draw, draw.oneIn(2) ? c.servers.filter((j) => j !== id) : c.servers) };
+}
+
 function inRole(scene: Scene, id: string): Server {
-  const { draw, past } = scene;
+  const { draw, past, isSettled } = scene;
   const first = past.origin.lastIncludedIndex;
   const role = draw.pick(['follower', 'follower', 'leader', 'leader', 'leader', 'candidate'] as const);
   const { term, log } = draw.pick(past.reigns);
-  const line = role === 'leader' ? log : log.slice(0, upTo(draw, log.length));
+  const isChanging = role === 'leader' && draw.oneIn(4);
+  const whole = isChanging ? [...log, change(scene, id, term)] : log;
+  const line = role === 'leader' ? whole : log.slice(0, upTo(draw, log.length));
   const [last, configIndex] = [endOf(past, line), configIndexOf(past, line)];
   // A leader's guards turn on an entry of its term and on its configuration. A follower needs uncommitted entries to have conflicts.
   const ownFrom = first + line.findLastIndex((entry) => entry.term < term) + 2;
   const marks = role === 'leader' ? [last, last, last - 1, last - 3, ownFrom, configIndex - 1] : [first, last, ownFrom - 2, configIndex];
   const currentTerm = role === 'leader' ? term : Math.max(term, draw.pick(past.reigns).term);
-  const server = follower(scene, id, currentTerm, line, near(draw, marks, first, last));
+  const server = follower(scene, id, currentTerm, line, near(draw, marks, first, last - Number(isChanging && isSettled)));
   if (role === 'follower') return server;
   return role === 'leader' ? leader(scene, server) : candidate(scene, server);
 }

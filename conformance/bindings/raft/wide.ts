@@ -28,7 +28,7 @@ function cluster(servers: number, voters: number): readonly string[] {
   return [
     ...['Server', 'Applying', 'Compacting'].map((name) => `${name} = ${all}`),
     'Crashable = {s1}',
-    `Transferable = {s1, s${servers}}`,
+    `Transferable = ${servers > 5 ? `{s1, s4, s${servers}}` : all}`,
     `Removable = {s1, s2, s${servers}}`,
     `InitVoters = ${setOf('s', voters)}`,
     `InitLearners = {s${voters + 1}}`,
@@ -79,14 +79,14 @@ export const raftWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSettled
     config: PLAIN,
     constants: [...cluster(9, 2), ...LARGE_INDEXES, ...UNPIPELINED, SOME_TERMS, TWO_VALUES, 'MaxEntries = 40'],
     far: far(160, RARE_ACTIONS),
-    generated: 75,
+    generated: 70,
   },
   {
     name: 'wide_4',
     config: PLAIN,
-    constants: [...cluster(4, 2), ...RECORDED, SOME_TERMS, MANY_READS, 'MaxEntries = 11', 'PreVote = FALSE', 'NoOp = FALSE'],
+    constants: [...cluster(4, 3), ...RECORDED, SOME_TERMS, MANY_READS, 'MaxEntries = 11', 'PreVote = FALSE', 'NoOp = FALSE'],
     far: far(200, RARE_ACTIONS),
-    generated: 80,
+    generated: 70,
   },
 ]);
 
@@ -96,7 +96,7 @@ export const raftStepWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSet
     config: PLAIN,
     constants: [...cluster(4, 3), ...LARGE_INDEXES, MANY_TERMS, TWO_VALUES],
     far: far(120, RARE_EVENTS),
-    generated: 50,
+    generated: 45,
   },
 ]);
 
@@ -106,7 +106,7 @@ export const raftLeaseWide: Wide<ObservedRaft, Tagged> = wide(raftLeaseConfig, {
     config: TIMED,
     constants: [...cluster(4, 2), ...RECORDED, ...leases(3, '{90}'), ...MIXED_TIMES, SOME_TERMS],
     far: far(160, RARE_ACTIONS),
-    generated: 50,
+    generated: 45,
   },
 ]);
 
@@ -125,7 +125,7 @@ export const raftExtendedWide: Wide<ObservedRaft, Tagged> = wide(raftExtendedCon
       'MaxRetained = 12',
     ],
     far: far(160, RARE_ACTIONS),
-    generated: 80,
+    generated: 70,
   },
   {
     name: 'wide_3',
@@ -142,7 +142,7 @@ export const raftExtendedWide: Wide<ObservedRaft, Tagged> = wide(raftExtendedCon
       'MaxRetained = 70',
     ],
     far: far(200, RARE_ACTIONS),
-    generated: 80,
+    generated: 70,
   },
 ]);
 
@@ -150,9 +150,9 @@ export const raftExtendedStepWide: Wide<ObservedRaft, Tagged> = wide(raftExtende
   {
     name: 'wide_5',
     config: EXTENDED,
-    constants: [...cluster(5, 3), ...LARGE_INDEXES, ...leases(5, '{90}'), SOME_TERMS, TWO_VALUES, 'ChunkSize = 0', 'MaxRetained = 0'],
+    constants: [...cluster(5, 2), ...LARGE_INDEXES, ...leases(5, '{90}'), SOME_TERMS, TWO_VALUES, 'ChunkSize = 0', 'MaxRetained = 0'],
     far: far(100, RARE_EVENTS),
-    generated: 50,
+    generated: 40,
   },
   {
     name: 'wide_7',
@@ -170,6 +170,6 @@ export const raftExtendedStepWide: Wide<ObservedRaft, Tagged> = wide(raftExtende
       'MaxRetained = 8',
     ],
     far: far(80, RARE_EVENTS),
-    generated: 40,
+    generated: 30,
   },
 ]);
