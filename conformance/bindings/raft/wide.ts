@@ -1,7 +1,7 @@
 /** The wide models of Raft's five bindings. A generated configuration has any number of voters, so few sizes of `Server` are needed. */
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
-import type { FarRuns, Plain, Wide, WideModel } from '../../runner/index.ts';
+import type { FarRuns, Plain, StateArbitrary, StateTools, Wide, WideModel } from '../../runner/index.ts';
 import { setOf, withoutOld } from '../common/wide.ts';
 import { raftConfig } from './binding.ts';
 import { raftExtendedConfig } from './extended.ts';
@@ -53,11 +53,16 @@ function leases(servers: number, rates: string): readonly string[] {
 
 const MIXED_TIMES = ['TimeoutOf <- ShorterOnSecond', 'LeaseTimeOf <- ShorterLeaseOnSecond'];
 
+/** The generator does not use the code, so this fits every binding, whatever its actions are. */
+interface RaftWide extends Pick<Wide<ObservedRaft, Tagged>, 'models' | 'lose'> {
+  states(tools: Omit<StateTools<ObservedRaft, Tagged>, 'code'>): StateArbitrary<ObservedRaft>;
+}
+
 function wide(
   configOf: (constant: (name: string) => Plain) => RaftModelConfig,
   { isSettled }: { readonly isSettled: boolean },
   models: readonly WideModel[],
-): Wide<ObservedRaft, Tagged> {
+): RaftWide {
   return {
     models,
     lose: withoutOld,
@@ -73,7 +78,7 @@ const PLAIN = 'models/MCRaft_step_walks.cfg';
 const TIMED = 'models/MCRaftLease_walks.cfg';
 const EXTENDED = 'models/MCRaftExtended_walks.cfg';
 
-export const raftWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSettled: false }, [
+export const raftWide: RaftWide = wide(raftConfig, { isSettled: false }, [
   {
     name: 'wide_9',
     config: PLAIN,
@@ -90,7 +95,7 @@ export const raftWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSettled
   },
 ]);
 
-export const raftStepWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSettled: true }, [
+export const raftStepWide: RaftWide = wide(raftConfig, { isSettled: true }, [
   {
     name: 'wide_4',
     config: PLAIN,
@@ -100,7 +105,7 @@ export const raftStepWide: Wide<ObservedRaft, Tagged> = wide(raftConfig, { isSet
   },
 ]);
 
-export const raftLeaseWide: Wide<ObservedRaft, Tagged> = wide(raftLeaseConfig, { isSettled: false }, [
+export const raftLeaseWide: RaftWide = wide(raftLeaseConfig, { isSettled: false }, [
   {
     name: 'wide_4',
     config: TIMED,
@@ -110,7 +115,7 @@ export const raftLeaseWide: Wide<ObservedRaft, Tagged> = wide(raftLeaseConfig, {
   },
 ]);
 
-export const raftExtendedWide: Wide<ObservedRaft, Tagged> = wide(raftExtendedConfig, { isSettled: false }, [
+export const raftExtendedWide: RaftWide = wide(raftExtendedConfig, { isSettled: false }, [
   {
     name: 'wide_6',
     config: EXTENDED,
@@ -146,7 +151,7 @@ export const raftExtendedWide: Wide<ObservedRaft, Tagged> = wide(raftExtendedCon
   },
 ]);
 
-export const raftExtendedStepWide: Wide<ObservedRaft, Tagged> = wide(raftExtendedConfig, { isSettled: true }, [
+export const raftExtendedStepWide: RaftWide = wide(raftExtendedConfig, { isSettled: true }, [
   {
     name: 'wide_5',
     config: EXTENDED,
