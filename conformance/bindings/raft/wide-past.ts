@@ -50,7 +50,7 @@ function before(draw: Draw, boundaries: readonly number[], most: number): number
 export function pastOf(draw: Draw, c: RaftModelConfig): Past {
   // These entries precede every fork. They bring a log to the lengths at which a `List` gets another chunk.
   const stem = before(draw, [0, 0, 0, 0, 0, 0, 0, 0, 0, 12, 12, 33, 66, 66, 98, 130], 6);
-  const indexes = [0, 0, 0, 10, 10, 100, 2 ** 8, 1000, 2 ** 16, 2 ** 16].filter((n) => n < c.bounds.maxIndex);
+  const indexes = [0, 0, 10, 10, 100, 2 ** 8, 1000, 2 ** 16, 2 ** 16, 10 ** 8, 10 ** 8].filter((n) => n < c.bounds.maxIndex);
   const lastIncludedIndex = Math.max(0, before(draw, indexes, 8) - stem);
   const size = lastIncludedIndex === 0 ? 0 : before(draw, [0, 4, 4, 12, 12, 33, 66, 66, 98], 4);
   // Nobody runs for election after the model's last term, so later terms are rare.

@@ -132,7 +132,7 @@ function reading(scene: Scene, { id, config, state }: Server): Reading {
   const batch = isSettled && decides(acks, config) ? [] : some();
   // The acknowledgements stay when the reads of followers have left a batch.
   const hasAcks = batch.length > 0 || (forwards && !isSettled && draw.oneIn(2));
-  return { queue: some(), batch, round: belowBoundary(draw) + Number(hasAcks), acks: hasAcks ? acks : none() };
+  return { queue: some(), batch, round: belowBoundary(draw) + draw.below(3) + Number(hasAcks), acks: hasAcks ? acks : none() };
 }
 
 /** The commitIndex of a leader that has committed all that it may (src/raft/step.ts, `mayCommit`). */

@@ -38,7 +38,7 @@ function cluster(servers: number, voters: number): readonly string[] {
 }
 
 const RECORDED = [`MaxIndex = ${MAX_RECORDED_INDEX}`];
-const LARGE_INDEXES = ['MaxIndex = 100000', 'CommittedBy <- CommittedAfterGap'];
+const LARGE_INDEXES = ['MaxIndex = 1000000000', 'CommittedBy <- CommittedAfterGap'];
 const TWO_VALUES = 'Value = {"", v1}';
 const MANY_READS = `Read = ${setOf('r', 12)}`;
 /** Each term is an action of every server, so only small clusters have many. */
