@@ -47,21 +47,25 @@ function before(draw: Draw, boundaries: readonly number[], most: number): number
   return Math.max(0, draw.pick(boundaries) - 1 - draw.below(most));
 }
 
+/** Nobody runs for election after the model's last term, so later terms are rare. */
+function firstTerm(draw: Draw, { bounds }: RaftModelConfig): Term {
+  const terms = [0, 0, 10, 10, 100, 2 ** 8].filter((t) => t < bounds.electable.length);
+  return 1 + before(draw, draw.oneIn(8) ? [2 ** 8, 2 ** 16] : terms, 5);
+}
+
 export function pastOf(draw: Draw, c: RaftModelConfig): Past {
   // These entries precede every fork. They bring a log to the lengths at which a `List` gets another chunk.
   const stem = before(draw, [0, 0, 0, 0, 0, 0, 0, 0, 0, 12, 12, 33, 66, 66, 98, 130], 6);
-  const indexes = [0, 0, 10, 10, 100, 2 ** 8, 1000, 2 ** 16, 2 ** 16, 10 ** 8, 10 ** 8].filter((n) => n < c.bounds.maxIndex);
-  const lastIncludedIndex = Math.max(0, before(draw, indexes, 8) - stem);
-  const size = lastIncludedIndex === 0 ? 0 : before(draw, [0, 4, 4, 12, 12, 33, 66, 66, 98], 4);
-  // Nobody runs for election after the model's last term, so later terms are rare.
-  const terms = [0, 0, 10, 10, 100, 2 ** 8].filter((t) => t < c.bounds.electable.length);
-  const term = 1 + before(draw, draw.oneIn(8) ? [2 ** 8, 2 ** 16] : terms, 5);
   const configOneIn = draw.pick([1000, 12, 6, 3]);
   const entry = (t: Term): Entry => {
     if (draw.oneIn(configOneIn)) return { term: t, type: 'config', config: configuration(draw, c.servers) };
     return draw.oneIn(6) ? { term: t, type: 'noop' } : { term: t, type: 'value', value: draw.pick(c.values) };
   };
-  const forks = reigns(draw, { leaders: c.servers, after: () => term, entry });
+  const forks = reigns(draw, { leaders: c.servers, after: () => firstTerm(draw, c), entry });
+  const term = Math.min(...forks.map((reign) => reign.term)) - 1;
+  const indexes = [0, 0, 10, 10, 100, 2 ** 8, 1000, 2 ** 16, 2 ** 16, 10 ** 8, 10 ** 8].filter((n) => n < c.bounds.maxIndex);
+  const lastIncludedIndex = Math.max(0, before(draw, indexes, 8) - stem);
+  const size = lastIncludedIndex === 0 ? 0 : before(draw, [0, 4, 4, 12, 12, 33, 66, 66, 98], 4);
   const values = commands(draw, c, stem).map((value): Entry => ({ term, type: 'value', value }));
   const shared =
     stem > 0 && draw.oneIn(2) ? values.with(draw.below(stem), { term, type: 'config', config: configuration(draw, c.servers) }) : values;

@@ -13,14 +13,19 @@ function protocolWith(bug: Bug): typeof code.protocol {
   return { ...code.protocol, step: (c, i, s, input) => code.protocol.step(c, i, ...(bug(s, input) ?? [s, input])) };
 }
 
+/** A difference from a far run takes longer to shrink, and the subject here is the generator. */
+function withoutRuns(wide: typeof raftWide): typeof raftWide {
+  return { ...wide, models: wide.models.map((model) => ({ ...model, far: { count: 0, depth: 0 } })) };
+}
+
 function plain(bug: Bug, model: string): Promise<unknown> {
   const binding = raftBinding({ ...code.raft, protocol: protocolWith(bug) });
-  return expectLockstep({ ...binding, wide: raftWide }, { model, coverage: 'none' });
+  return expectLockstep({ ...binding, wide: withoutRuns(raftWide) }, { model, coverage: 'none' });
 }
 
 function extended(bug: Bug, model: string): Promise<unknown> {
   const binding = raftExtendedBinding({ ...code, raftExtended: { ...code.raftExtended, protocol: protocolWith(bug) } });
-  return expectLockstep({ ...binding, wide: raftExtendedWide }, { model, coverage: 'none' });
+  return expectLockstep({ ...binding, wide: withoutRuns(raftExtendedWide) }, { model, coverage: 'none' });
 }
 
 test('three votes elect a leader among any number of voters', async () => {
