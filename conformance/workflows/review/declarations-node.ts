@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { BindingName, ExportDeclaration, ImportDeclaration, Node, SourceFile } from 'typescript';
 import { armOf, type Compiler, memberName } from '../../mutation/index-node.ts';
 import { definitionsIn } from '../../runner/index.ts';
-import { getOrCompute, groupBy } from '../../support/index.ts';
+import { getOrCompute, groupBy, once } from '../../support/index.ts';
 import { excerptOf, indentOf } from './excerpts.ts';
 import type { Version } from './versions-node.ts';
 
@@ -46,7 +46,8 @@ const ALL = '*';
 const ACCESSED = '*.';
 
 export class Declarations {
-  private readonly modules: Map<string, Module> = new Map();
+  /** A module is parsed when it is first needed. */
+  private readonly modules: Map<string, () => Module> = new Map();
   /** Every name that follows a dot in any module. */
   private readonly accessed: Set<string> = new Set();
 
@@ -59,7 +60,10 @@ export class Declarations {
     for (const [path, text] of texts) {
       const files = imports.get(path) ?? new Map<string, string>();
       const parse = (): Module => (path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read());
-      this.modules.set(path, getOrCompute(read, `${path}\n${[...files]}\n${text}`, parse));
+      this.modules.set(
+        path,
+        once(() => getOrCompute(read, `${path}\n${[...files]}\n${text}`, parse)),
+      );
       for (const [, name = ''] of text.matchAll(/\.([A-Za-z_$][\w$]*)/g)) this.accessed.add(name);
     }
   }
@@ -73,7 +77,7 @@ export class Declarations {
       const key = `${next.file} ${next.name}`;
       if (seen.has(key)) continue;
       seen.add(key);
-      const module = this.modules.get(next.file);
+      const module = this.modules.get(next.file)?.();
       if (module === undefined) continue;
       const declaration = module.declarations.get(next.name);
       if (declaration !== undefined) found.set(key, declaration);
@@ -93,7 +97,7 @@ export class Declarations {
 
   /** Returns the roots for an export of a module. If the export is an array, `element` selects one element. */
   rootsOf(file: string, name: string, element: number | undefined): readonly Name[] {
-    const numbered = element === undefined ? undefined : this.modules.get(file)?.needs.get(`${name}[${element}]`);
+    const numbered = element === undefined ? undefined : this.modules.get(file)?.().needs.get(`${name}[${element}]`);
     return numbered ?? [{ file, name }];
   }
 }

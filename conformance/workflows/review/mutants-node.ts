@@ -61,7 +61,7 @@ export async function slipsOf(request: ReviewRequest, watcher: ReviewWatcher, pl
     .map(({ binding, name }) => [{ protocol: binding, models: [name.slice(binding.length + 1)], prefix: `${binding}/` }]);
   if (stages.length === 0) return NO_SLIPS;
   const { home, entry } = version;
-  const root = join(loadable(version, true).folder, home);
+  const root = join(loadable(version).folder, home);
   const inRepository = (file: string): string => posix.join(home, file);
   // Only Lockstep's own protocols are known to be pure.
   const isPure = version.isOwn;

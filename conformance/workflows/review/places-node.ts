@@ -140,12 +140,19 @@ const shortName = (name: string): string => name.slice(name.indexOf('.') + 1);
 /** Finds the functions with a name in any spelling: `TryAcquire` also finds `Lock.tryAcquire` and `try_acquire`. */
 function spelled<T extends Pick<Piece, 'name'>>(all: readonly T[], wanted: string): readonly T[] {
   const letters = (name: string): string => name.replace(/[#_.:]/g, '').toLowerCase();
-  return all.filter(({ name }) => letters(name) === letters(wanted) || letters(shortName(name)) === letters(wanted));
+  const asked = letters(wanted);
+  return all.filter(({ name }) => letters(name) === asked || letters(shortName(name)) === asked);
 }
 
 /** A method wins over a class with the same name, because it comes later. */
 function located<T extends Pick<Piece, 'name' | 'file'>>(all: readonly T[], source: ReturnType<Locate>): T | undefined {
-  return source && spelled(all, source.name).findLast(({ file }) => file === source.file);
+  return (
+    source &&
+    spelled(
+      all.filter(({ file }) => file === source.file),
+      source.name,
+    ).at(-1)
+  );
 }
 
 /**

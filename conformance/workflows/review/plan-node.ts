@@ -5,11 +5,12 @@ import { fileURLToPath } from 'node:url';
 import { usageError } from '../../checker/index.ts';
 import { type Changed, changedLines, loadCompiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { bindingsIn, importBindings, isChild } from '../../runner/index-node.ts';
+import { bindingsIn, importBindings, isChild, type Selected } from '../../runner/index-node.ts';
 import { groupBy, messageOf } from '../../support/index.ts';
 import { isFile, readTextFile } from '../../support/index-node.ts';
 import { allModelsOf, type CheckChange, checksOf } from './checks-node.ts';
-import { changedArms, type Declaration, Declarations, functionsIn, type Module } from './declarations-node.ts';
+import { CompiledModules } from './compiled-node.ts';
+import { changedArms, type Declaration, Declarations, functionsIn, type Module, type Name } from './declarations-node.ts';
 import type { ModelJob, ModelReview } from './job.ts';
 import {
   type Apart,
@@ -26,7 +27,7 @@ import {
 import type { Repository } from './repository-node.ts';
 import { type PlannedJob, Scope, type ScopeOptions } from './scope-node.ts';
 import { Snapshot } from './snapshot-node.ts';
-import { isCode, loadable, type Ready, readVersion } from './versions-node.ts';
+import { isCode, isOwnEntry, isOwnInput, loadable, type Ready, readVersion } from './versions-node.ts';
 
 export interface Plan {
   /** The titles of changed bindings that have none of the selected models. */
@@ -58,40 +59,44 @@ export interface Plan {
 export async function planned(repository: Repository, options: ScopeOptions, entry: string, folder: string): Promise<Plan> {
   const { range, model } = options;
   const changedFiles = repository.changed(range);
-  const first = await versionOf(new Snapshot(repository, range.base, join(folder, 'old')), range.names[0], entry);
-  const second = await versionOf(new Snapshot(repository, range.head, join(folder, 'new')), range.names[1], entry);
+  const compiler = loadCompiler();
+  const compiled = new CompiledModules(compiler, repository.root);
+  const only = isOwnEntry(repository.root, entry) ? isOwnInput : undefined;
+  const first = await versionOf(new Snapshot(repository, range.base, join(folder, 'old'), only), range.names[0], entry, compiled);
+  const second = await versionOf(new Snapshot(repository, range.head, join(folder, 'new'), only), range.names[1], entry, compiled);
+  compiled.keep();
   const names = allModelsOf(second.bindings).map(({ name }) => name);
   if (allModelsOf(first.bindings).length + names.length === 0) throw usageError(`${entry} exports no binding with a model`);
   if (model !== undefined && !names.some((name) => name === model || name.endsWith(`/${model}`)))
     throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
   const isChanged = changedLines(repository.root, range.base, range.head);
-  const compiler = loadCompiler();
   const parsed = new Map<string, Module>();
   const oldDeclarations = new Declarations(compiler, first.texts, parsed, first.imports);
   const newDeclarations = new Declarations(compiler, second.texts, parsed, second.imports);
-  const traced = second.bindings.map((binding) => {
-    const [old, now] = [codeOf(binding, first, oldDeclarations, second), codeOf(binding, second, newDeclarations, second)];
-    return {
-      binding,
-      code: { old, now },
-      isCodeChanged: [...old.keys(), ...now.keys()].some((key) => old.get(key)?.meaning !== now.get(key)?.meaning),
-    };
-  });
-  // If only code has changed, the declarations show which of Lockstep's own bindings are affected. Loading the other specifications takes seconds.
+  // If only code has changed, the declarations show which of Lockstep's own bindings are affected. Loading the others would take seconds.
   const isOnlyCode = second.isOwn && range.head === undefined && changedFiles.every((file) => /\.(ts|md)$/.test(file));
-  const untouched = traced.filter(({ isCodeChanged }) => isOnlyCode && !isCodeChanged).map(({ binding }) => titleOf(binding));
-  const isTouched = (binding: AnyBinding): boolean => !untouched.includes(titleOf(binding));
-  const ready = (version: Loaded): Ready => ({ ...version, checks: checksOf(version.bindings.filter(isTouched), version.loaded.home) });
+  const traced = second.bindings.flatMap((binding) => {
+    const roots = { old: rootsOf(binding, first, oldDeclarations, second), now: rootsOf(binding, second, newDeclarations, second) };
+    if (isOnlyCode && !importsAny(second, [...roots.old, ...roots.now], changedFiles)) return [];
+    const [old, now] = [oldDeclarations.neededBy(roots.old), newDeclarations.neededBy(roots.now)];
+    const isCodeChanged = [...old.keys(), ...now.keys()].some((key) => old.get(key)?.meaning !== now.get(key)?.meaning);
+    return isOnlyCode && !isCodeChanged ? [] : [{ binding, code: { old, now }, isCodeChanged }];
+  });
+  const isTouched = (one: AnyBinding): boolean =>
+    namesakeIn(second, one) === undefined || traced.some(({ binding }) => titleOf(binding) === titleOf(one));
+  const configs = new Set(allModelsOf([...first.bindings, ...second.bindings].filter(isTouched)).map(configOf));
+  const ready = (version: Loaded): Ready => {
+    if (only !== undefined) version.snapshot.add((path) => configs.has(path));
+    return { ...version, checks: checksOf(version.bindings.filter(isTouched), version.loaded.home) };
+  };
   const [before, after] = [ready(first), ready(second)];
   const scope = new Scope(repository, before, after, compiler, options);
-  const found = traced
-    .filter(({ binding }) => isTouched(binding))
-    .map(({ binding, code, isCodeChanged }) => {
-      const old = usedBy(binding, before, oldDeclarations, code.old);
-      const now = usedBy(binding, after, newDeclarations, code.now);
-      const pairing = { ...pairingOf(binding, old, now, changedFiles), isChanged, root: repository.root };
-      return { binding, title: titleOf(binding), old, now, pairing, ...scope.modelsFor(binding, isCodeChanged) };
-    });
+  const found = traced.map(({ binding, code, isCodeChanged }) => {
+    const old = usedBy(binding, before, oldDeclarations, code.old);
+    const now = usedBy(binding, after, newDeclarations, code.now);
+    const pairing = { ...pairingOf(binding, old, now, changedFiles), isChanged, root: repository.root };
+    return { binding, title: titleOf(binding), old, now, pairing, ...scope.modelsFor(binding, isCodeChanged) };
+  });
   const edited = distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
   return {
     leftOut: found.filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0).map(({ title }) => title),
@@ -121,7 +126,7 @@ function inOrder(jobs: readonly PlannedJob[]): readonly ModelJob[] {
 type Loaded = Omit<Ready, 'checks'>;
 
 /** Loads the bindings of a version. @throws TlaError `usage` */
-async function versionOf(snapshot: Snapshot, name: string, entry: string): Promise<Loaded> {
+async function versionOf(snapshot: Snapshot, name: string, entry: string, { compile }: CompiledModules): Promise<Loaded> {
   if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}: there is nothing to compare with`);
   const refuse = (error: unknown): never => {
     throw usageError(
@@ -129,7 +134,7 @@ async function versionOf(snapshot: Snapshot, name: string, entry: string): Promi
     );
   };
   const version = await readVersion(snapshot, entry).catch(refuse);
-  const { url } = loadable(version);
+  const { url } = loadable(version, compile);
   const exported = await importBindings('', fileURLToPath(url)).catch(refuse);
   const bindings = bindingsIn(exported);
   const home = join(snapshot.root, version.home);
@@ -162,10 +167,21 @@ function namesakeIn({ bindings }: Loaded, binding: AnyBinding): AnyBinding | und
 }
 
 /** @param binding a binding of `after` */
-function codeOf(binding: AnyBinding, version: Loaded, declarations: Declarations, after: Loaded): Used['code'] {
+function rootsOf(binding: AnyBinding, version: Loaded, declarations: Declarations, after: Loaded): readonly Name[] {
   const own = namesakeIn(version, binding);
   const { name, element } = own === undefined ? exportOf(after, binding) : exportOf(version, own);
-  return declarations.neededBy(declarations.rootsOf(version.entry, name, element));
+  return declarations.rootsOf(version.entry, name, element);
+}
+
+/** Whether the entry, the modules of some names, or any module that these import is among the files. */
+function importsAny({ imports, entry }: Loaded, names: readonly Name[], files: readonly string[]): boolean {
+  const reached = new Set(names.map(({ file }) => file));
+  for (const file of reached) for (const imported of imports.get(file)?.values() ?? []) reached.add(imported);
+  return files.some((file) => file === entry || reached.has(file));
+}
+
+function configOf({ binding, model }: Selected): string {
+  return posix.join(posix.dirname(model.spec ?? binding.spec), model.config);
 }
 
 function usedBy(binding: AnyBinding, version: Ready, declarations: Declarations, code: Used['code']): Used {

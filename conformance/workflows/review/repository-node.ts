@@ -3,6 +3,7 @@ import { realpathSync, rmSync } from 'node:fs';
 import { posix } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
 import { commitOf, FETCH_ALL } from '../../mutation/index-node.ts';
+import { getOrCompute } from '../../support/index.ts';
 import { git } from '../../support/index-node.ts';
 
 /** The two versions to compare. */
@@ -15,11 +16,19 @@ export interface Range {
   readonly names: readonly [base: string, head: string];
 }
 
+/** Selects files by their paths from the root. */
+export type Selection = (path: string) => boolean;
+
+/** Windows limits the length of a command. */
+const PATHS_PER_CALL = 400;
+
 /** The git repository that contains a folder. */
 export class Repository {
   readonly root: string;
   /** The path from the root to that folder. */
   private readonly prefix: string;
+  /** The results of `changed`, each of which costs git a scan of the working tree. */
+  private readonly changes: Map<string, readonly string[]> = new Map();
 
   /** @throws TlaError `usage` if the folder is not in a repository */
   constructor(folder: string) {
@@ -79,8 +88,10 @@ export class Repository {
   /** Returns the changed files, relative to the root. */
   changed({ base, head }: Pick<Range, 'base' | 'head'>): readonly string[] {
     const commits = head === undefined ? [base] : [base, head];
-    const differing = this.paths('diff', '--name-only', '--no-renames', '--ignore-submodules=none', ...commits);
-    return [...differing, ...(head === undefined ? this.paths('ls-files', ...UNTRACKED) : [])];
+    return getOrCompute(this.changes, commits.join(), () => {
+      const differing = this.paths('diff', '--name-only', '--no-renames', '--ignore-submodules=none', ...commits);
+      return [...differing, ...(head === undefined ? this.paths('ls-files', ...UNTRACKED) : [])];
+    });
   }
 
   /** Returns the files and submodules of the working tree that git does not ignore. */
@@ -93,15 +104,23 @@ export class Repository {
     return this.paths('ls-files', '--ignored', '--directory', ...UNTRACKED);
   }
 
-  /** Writes a commit to a folder. Returns its paths, each with the commit that it points to if it is a submodule. */
-  checkOut(commit: string, to: string): ReadonlyMap<string, string | undefined> {
+  /**
+   * Writes a commit to a folder. Returns its paths, each with the commit that it points to if it is a submodule.
+   * @param only selects the files, instead of all
+   */
+  checkOut(commit: string, to: string, only?: Selection): ReadonlyMap<string, string | undefined> {
+    const entries = this.paths('ls-tree', '-r', commit).map(
+      (line) => [line.slice(line.indexOf('\t') + 1), /^\d+ commit (\w+)/.exec(line)?.[1]] as const,
+    );
+    const found = new Map(entries.filter(([path]) => only?.(path) !== false));
     // A separate index leaves the repository untouched.
     const env = { ...process.env, GIT_INDEX_FILE: `${to}.lockstep-index` };
+    const write = (...paths: readonly string[]): string => git(this.root, ['checkout-index', `--prefix=${to}/`, ...paths], env);
     git(this.root, ['read-tree', '--no-sparse-checkout', commit], env);
-    git(this.root, ['checkout-index', '--all', `--prefix=${to}/`], env);
+    if (only === undefined) write('--all');
+    else for (let at = 0; at < found.size; at += PATHS_PER_CALL) write('--', ...[...found.keys()].slice(at, at + PATHS_PER_CALL));
     rmSync(env.GIT_INDEX_FILE);
-    const entries = this.paths('ls-tree', '-r', commit);
-    return new Map(entries.map((line) => [line.slice(line.indexOf('\t') + 1), /^\d+ commit (\w+)/.exec(line)?.[1]]));
+    return found;
   }
 
   private paths(command: string, ...args: readonly string[]): readonly string[] {

@@ -17,7 +17,7 @@ import { basename, dirname, join, posix } from 'node:path';
 import { orUndefined } from '../../checker/index.ts';
 import { readTsconfig } from '../../runner/index-node.ts';
 import { isFolder, isRegularFile, moduleAddress, packageOf, pathIn } from '../../support/index-node.ts';
-import { Repository } from './repository-node.ts';
+import { Repository, type Selection } from './repository-node.ts';
 
 export const ENGINE_PACKAGE = 'lockstep-consensus';
 
@@ -32,12 +32,20 @@ export class Snapshot {
   /** The ignored files and folders that come from the working tree. */
   readonly ignored: Set<string> = new Set();
   private readonly working: string;
+  private readonly repository: Repository;
+  private readonly commit: string | undefined;
 
-  /** @param commit undefined for the working tree @param folder a new folder, whose path contains no symbolic link */
-  constructor(repository: Repository, commit: string | undefined, folder: string) {
+  /**
+   * @param commit undefined for the working tree
+   * @param folder a new folder, whose path contains no symbolic link
+   * @param only selects the files, if it is known that the code needs no others
+   */
+  constructor(repository: Repository, commit: string | undefined, folder: string, only?: Selection) {
     this.working = repository.root;
+    this.repository = repository;
+    this.commit = commit;
     this.root = join(folder, 'tree');
-    this.write(repository, commit, '');
+    this.write(repository, commit, '', only);
     // `folder` stands in for all folders above the repository.
     writeEngine(join(folder, 'node_modules', ENGINE_PACKAGE));
     for (let below = this.working; below !== dirname(below); below = dirname(below))
@@ -62,10 +70,16 @@ export class Snapshot {
     return path;
   }
 
-  private write(repository: Repository, commit: string | undefined, prefix: string): void {
+  /** Adds files that the constructor has left out. */
+  add(isWanted: Selection): void {
+    for (const [path] of writeVersion(this.repository, this.commit, this.root, (one) => isWanted(one) && !this.files.has(one)))
+      this.files.add(path);
+  }
+
+  private write(repository: Repository, commit: string | undefined, prefix: string, only?: Selection): void {
     const to = join(this.root, prefix);
     mkdirSync(to, { recursive: true });
-    for (const [path, pinned] of commit === undefined ? copyFiles(repository, to) : repository.checkOut(commit, to)) {
+    for (const [path, pinned] of writeVersion(repository, commit, to, only)) {
       const [from, name] = [join(repository.root, path), posix.join(prefix, path)];
       this.files.add(name);
       const isSubmodule = (commit === undefined || pinned !== undefined) && existsSync(join(from, '.git')) && lstatSync(from).isDirectory();
@@ -101,9 +115,18 @@ export class Snapshot {
   }
 }
 
+function writeVersion(
+  repository: Repository,
+  commit: string | undefined,
+  to: string,
+  only?: Selection,
+): ReadonlyMap<string, string | undefined> {
+  return commit === undefined ? copyFiles(repository, to, only) : repository.checkOut(commit, to, only);
+}
+
 /** Like `Repository.checkOut`, for the working tree. */
-function copyFiles(repository: Repository, to: string): ReadonlyMap<string, undefined> {
-  const found = repository.files().filter((path) => existsSync(join(repository.root, path)));
+function copyFiles(repository: Repository, to: string, only?: Selection): ReadonlyMap<string, undefined> {
+  const found = repository.files().filter((path) => only?.(path) !== false && existsSync(join(repository.root, path)));
   for (const path of found) {
     const [from, copy] = [join(repository.root, path), join(to, path)];
     // Git still lists the files of a folder that was replaced by a link.

@@ -3,12 +3,12 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadCompiler, transpile } from '../../mutation/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { readTsconfig, resolverFor } from '../../runner/index-node.ts';
-import { decodeText, getOrCompute } from '../../support/index.ts';
+import { decodeText } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import type { Checks } from './checks-node.ts';
+import type { Compile } from './compiled-node.ts';
 import { ENGINE_PACKAGE, isInPackage, reexportOf, type Snapshot, writeText } from './snapshot-node.ts';
 
 /** The modules that the bindings of one version import by a literal name. The code may load more files when it runs. */
@@ -36,17 +36,28 @@ export interface Ready extends Version {
   readonly checks: Checks;
 }
 
+/** Whether a module exports the bindings of Lockstep's own protocols. */
+export function isOwnEntry(root: string, entry: string): boolean {
+  if (!/^conformance\/bindings\/.*\.ts$/.test(entry) || !isFile(root, 'package.json')) return false;
+  return JSON.parse(decodeText(readFileSync(join(root, 'package.json')))).name === ENGINE_PACKAGE;
+}
+
+/** Whether Lockstep's own bindings may need a file, apart from the configurations of their models. They read no files as they run. */
+export function isOwnInput(path: string): boolean {
+  return /^([^/]+\.json$|(src|conformance)\/tsconfig|src\/(?!node\/)|conformance\/(bindings|system)\/|spec\/.*(?<!\.cfg|\.md)$)/.test(path);
+}
+
 /** Reads the modules of a version. The entry must exist. */
 export async function readVersion(snapshot: Snapshot, entry: string): Promise<Version> {
   const { root } = snapshot;
   const read = (path: string): string => decodeText(readFileSync(join(root, path)));
-  const isOwn =
-    /^conformance\/bindings\/.*\.ts$/.test(entry) &&
-    isFile(root, 'package.json') &&
-    JSON.parse(read('package.json')).name === ENGINE_PACKAGE;
+  const isOwn = isOwnEntry(root, entry);
   const home = isOwn ? '' : posix.dirname(entry);
   const resolve = await resolverFor(root, readTsconfig(join(root, home))?.path);
   const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
+    // The snapshot need not contain the engine.
+    const beside = posix.join(posix.dirname(from), name);
+    if (isOwn && name.startsWith('.') && ENGINE.test(beside)) return [[name, beside]];
     const found = name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
     const path = found && snapshot.adopt(found.file);
     return path === undefined || isInPackage(path) || !isFile(root, path) ? [] : [[name, path]];
@@ -80,29 +91,26 @@ function importedBy(text: string): readonly string[] {
 /** True if Node can load TypeScript directly. */
 const loadsTypes = Boolean(Reflect.get(process.features, 'typescript'));
 
-/** Caches compiled modules by source text, because most modules are the same in both versions. */
-const compiled = new Map<string, string>();
-
 const TYPED = /\.([cm]?)ts$/;
 
 /**
  * Prepares the modules of a version for Node. A user's modules run in the snapshot as they are. Lockstep's own modules are copied, with a
  * stand-in for the engine.
- * @param asWritten keeps the TypeScript, so that mutants can be made from it
+ * @param compile undefined keeps the TypeScript, so that mutants can be made from it
  * @returns the folder that corresponds to the root of the repository, and the URL of the entry module
  */
 export function loadable(
   { snapshot, texts, engine, entry, isOwn }: Version,
-  asWritten: boolean = false,
+  compile?: Compile,
 ): { readonly folder: string; readonly url: string } {
   if (!isOwn) return { folder: snapshot.root, url: pathToFileURL(join(snapshot.root, entry)).href };
-  const folder = join(snapshot.root, asWritten ? '.review-sources' : '.review-modules');
+  const folder = join(snapshot.root, compile === undefined ? '.review-sources' : '.review-modules');
   // There are many modules, so they are compiled once for all threads.
-  const compiler = asWritten || loadsTypes ? undefined : loadCompiler();
+  const compiler = loadsTypes ? undefined : compile;
   const fileOf = (path: string): string => join(folder, compiler === undefined ? path : path.replace(TYPED, '.$1js'));
   for (const [path, text] of texts) {
     const isCompiled = compiler !== undefined && TYPED.test(path);
-    writeText(fileOf(path), isCompiled ? getOrCompute(compiled, text, () => transpile(compiler, path, text)) : text);
+    writeText(fileOf(path), isCompiled ? compiler(path, text) : text);
   }
   for (const path of engine) writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));
   return { folder, url: pathToFileURL(fileOf(entry)).href };

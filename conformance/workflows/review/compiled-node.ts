@@ -1,0 +1,42 @@
+/** Compiles Lockstep's own modules for a Node that cannot load TypeScript. That takes seconds, so the results are kept for the next review. */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Compiler, transpile } from '../../mutation/index-node.ts';
+import { attempt, getOrCompute } from '../../support/index.ts';
+import { writeWhole } from '../../support/index-node.ts';
+
+export type Compile = (path: string, text: string) => string;
+
+const FILE = 'review-modules.json';
+
+export class CompiledModules {
+  private readonly ts: Compiler;
+  private readonly folder: string;
+  private readonly stored: ReadonlyMap<string, string>;
+  private readonly used: Map<string, string> = new Map();
+
+  /** @param root the root of the repository */
+  constructor(ts: Compiler, root: string) {
+    this.ts = ts;
+    this.folder = join(root, 'node_modules', '.cache', 'lockstep');
+    this.stored = attempt(() => new Map<string, string>(JSON.parse(readFileSync(join(this.folder, FILE), 'utf8')))) ?? new Map();
+  }
+
+  readonly compile: Compile = (path, text) => {
+    // The source of `transpile` contains the compiler's options.
+    const key = createHash('sha256')
+      .update(JSON.stringify([this.ts.version, String(transpile), path, text]))
+      .digest('hex');
+    return getOrCompute(this.used, key, () => this.stored.get(key) ?? transpile(this.ts, path, text));
+  };
+
+  /** Stores the modules of this review in place of the earlier ones. A failure only costs time. */
+  keep(): void {
+    if ([...this.used.keys()].every((key) => this.stored.has(key))) return;
+    attempt(() => {
+      mkdirSync(this.folder, { recursive: true });
+      writeWhole(this.folder, FILE, JSON.stringify([...this.used]));
+    });
+  }
+}
