@@ -48,7 +48,7 @@ export {
   stringAt,
   textsOf,
 } from './project/manifest.ts';
-export { loadSharedModel } from './project/modules.ts';
+export { loadSharedModel, loadSharedModule } from './project/modules.ts';
 export { isChanged, type TranslatedFile, translateFile, writeTranslation } from './project/pluscal.ts';
 export { hostedExplorer } from './project/settings.ts';
 export {

@@ -136,12 +136,12 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
       activity = `${name} ${counted(states, 'state')}`;
       line?.update();
     },
-    onModel({ name, changes, details }) {
+    onDifference(name) {
+      line?.clear();
+      io.err(`${name}: code and specification differ\n`);
+    },
+    onModel({ name, changes }) {
       done += 1;
-      if (details !== undefined) {
-        line?.clear();
-        io.err(`${name}: code and specification differ\n`);
-      }
       // Each change is announced at once, because the other models may take a while.
       for (const { action, kind } of changes) {
         if (announced.has(`${action} ${kind}`)) continue;

@@ -239,7 +239,7 @@ function unread({ models }: Review): readonly string[] {
       why === undefined ? [] : `${title}: ${same.map(({ name }) => name).join(', ')}: ${why}`,
     );
   const partial = models
-    .filter((model) => model.unread === undefined && model.leftOut === undefined && !model.complete)
+    .filter((model) => model.unread === undefined && model.leftOut === undefined && !model.complete && model.refuted === 0)
     .map(({ name, states }) => `${name} (${states.toLocaleString('en-US')} states)`);
   return [
     ...new Set(models.flatMap(({ warnings = [] }) => warnings.map((text) => `Warning: ${text}`))),

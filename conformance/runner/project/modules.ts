@@ -24,13 +24,18 @@ const resolved = new Map<string, Resolved>();
 
 /** Like `loadModel`, but reuses the resolved module if none of its files has changed. @throws TlaError */
 export function loadSharedModel(spec: Source, config: Source, read: ModuleReader): Model {
+  return buildModel(loadSharedModule(spec, read), parseConfig(config), new Heap());
+}
+
+/** Like `loadModule`, but reuses the resolved module if none of its files has changed. @throws TlaError */
+export function loadSharedModule(spec: Source, read: ModuleReader): ResolvedModule {
   let known = resolved.get(spec.path);
   if (known === undefined || !isCurrent(known, spec, read)) {
     known = resolve(spec, read);
     if (resolved.size >= CAPACITY) resolved.clear();
     resolved.set(spec.path, known);
   }
-  return buildModel(known.module, parseConfig(config), new Heap());
+  return known.module;
 }
 
 function isCurrent(known: Resolved, spec: Source, read: ModuleReader): boolean {

@@ -86,10 +86,12 @@ export class Comparer<S, A extends Tagged> {
     const [first] = this.comparison.mismatches;
     if (first?.kind === 'spec-only') {
       const name = sides.program.instances[first.instance]?.name ?? '';
-      return (state) => focuses.onName(state, name);
+      return (state) => focuses.onNames(state, [name]);
     }
     const action = first?.kind === 'broken' && first.rule === 'strangers' ? undefined : first && actionOf(first);
-    return action && ((state) => focuses.on(state, (other) => moves.of(other).kind === moves.of(action).kind));
+    return (
+      action && ((state) => focuses.on(state, (other) => other.type === action.type && moves.of(other).kind === moves.of(action).kind))
+    );
   }
 
   /** True if a state has a difference like the one that `test` has found. */

@@ -43,17 +43,17 @@ export class Focuses<S, A extends Tagged> {
     return { actions: all.filter((action) => units.has(this.unitOf(action, state))), hasLabel: (label) => units.has(label) };
   }
 
-  /** Only the steps of the specification with this name, and the actions that are bound to them. */
-  onName(state: S, name: string): Focus<A> {
+  /** Only the steps of the specification with these names, and the actions that are bound to them. */
+  onNames(state: S, names: readonly string[]): Focus<A> {
     const { program, instanceOfLabel, code } = this.sides;
     const hasLabel = (unit: number | A): boolean =>
-      typeof unit === 'number' && program.instances[instanceOfLabel[unit] ?? -1]?.name === name;
+      typeof unit === 'number' && names.includes(program.instances[instanceOfLabel[unit] ?? -1]?.name ?? '');
     return { actions: [...code.actions(state)].filter((action) => hasLabel(this.unitOf(action, state))), hasLabel };
   }
 
-  /** Everything, except for some parameters of the actions that have many. */
-  sample(state: S, random: Random): Focus<A> {
-    const all = [...this.sides.code.actions(state)];
+  /** Everything, or everything within another focus, except for some parameters of the actions that have many. */
+  sample(state: S, random: Random, within?: Focus<A>): Focus<A> {
+    const all = within?.actions ?? [...this.sides.code.actions(state)];
     const dropped = new Set<number | A>();
     for (const [kind, actions] of groupBy(all, (action) => this.moves.of(action).kind)) {
       const { tried, enabled } = this.yieldOf(kind);
@@ -62,7 +62,10 @@ export class Focuses<S, A extends Tagged> {
       for (const unit of new Set(actions.map((action) => this.unitOf(action, state))))
         if (random.below(cost) >= BUDGET_PER_KIND) dropped.add(unit);
     }
-    return { actions: all.filter((action) => !dropped.has(this.unitOf(action, state))), hasLabel: (label) => !dropped.has(label) };
+    return {
+      actions: all.filter((action) => !dropped.has(this.unitOf(action, state))),
+      hasLabel: (label) => !dropped.has(label) && within?.hasLabel(label) !== false,
+    };
   }
 
   /** Learns from a comparison how often each kind of action is enabled. */

@@ -32,6 +32,10 @@ export interface WideOptions<S, A> extends Pick<LockstepOptions, 'onProgress' | 
    * and every state is compared at once. A state in which the specification is undefined only ends its run.
    */
   readonly mayGoOn?: (() => boolean) | undefined;
+  /** In generated states, compares only the specification's actions with these names. It needs the relation `identical`. */
+  readonly only?: readonly string[] | undefined;
+  /** Called as soon as a difference is found. Shrinking it may take seconds. */
+  readonly onDifference?: (() => void) | undefined;
   /** Receives each far run in which the sides agree, after `onPair` has received its compared states. */
   readonly onRun?: ((run: Run<S, A>) => void) | undefined;
 }
@@ -150,6 +154,7 @@ class WideTest<S, A extends Tagged> {
   /** Reports the difference at the end of a run. It has no path if it occurs only after the loss of a message. */
   private shrunk(run: Run<S, A>, last: S): Divergence {
     const { comparer } = this;
+    this.options.onDifference?.();
     const shrunk = new RunShrinker(comparer.freshCode(), comparer.moves, (state: S) => comparer.differsIn(state)).shrunk(run);
     return (shrunk && comparer.firstDifference(shrunk)) ?? comparer.differenceIn(last);
   }
@@ -157,7 +162,7 @@ class WideTest<S, A extends Tagged> {
   private async generatedStates(): Promise<Divergence | undefined> {
     const { comparer } = this;
     const { wide } = this.binding;
-    const { seed } = this.options;
+    const { seed, only, onDifference } = this.options;
     const count = generatedCount(this.binding, this.options);
     if (count === 0) return undefined;
     if (wide?.states === undefined) throw usageError('A wide model asks for generated states, but the binding has no wide.states');
@@ -166,7 +171,12 @@ class WideTest<S, A extends Tagged> {
     if (typeof arbitrary?.generate !== 'function')
       throw usageError('wide.states must return a fast-check arbitrary, or the result of drawn');
     const random = new Random(seed);
-    const passes = (state: S): boolean => comparer.test(state, comparer.focuses.sample(state, random)) !== 'different';
+    const { focuses } = comparer;
+    const passes = (state: S): boolean => {
+      const outcome = comparer.test(state, focuses.sample(state, random, only && focuses.onNames(state, only)));
+      if (outcome === 'different') onDifference?.();
+      return outcome !== 'different';
+    };
     const failing = failingState(arbitrary, { count, seed }, { passes, stillFails: (state) => comparer.differsIn(state) });
     return failing && comparer.differenceIn(this.withFewMessages(failing.state));
   }

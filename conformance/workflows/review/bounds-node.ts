@@ -6,7 +6,6 @@ import {
   type Config,
   Heap,
   KeptProgram,
-  loadModule,
   type Model,
   type ModuleReader,
   parseConfig,
@@ -22,6 +21,7 @@ import {
   findSpec,
   importBindings,
   loadSharedModel,
+  loadSharedModule,
   loadWide,
   NO_PROPERTIES,
   readsData,
@@ -109,7 +109,7 @@ interface ModelTexts {
 const modules = new Map<string, ResolvedModule>();
 
 function moduleOf({ home, root, read }: ModelTexts): ResolvedModule {
-  return getOrCompute(modules, [home, root.path, root.text].join('\n'), () => loadModule(root, read));
+  return getOrCompute(modules, [home, root.path, root.text].join('\n'), () => loadSharedModule(root, read));
 }
 
 /**

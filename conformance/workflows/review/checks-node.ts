@@ -1,10 +1,19 @@
 /** Compares what the models of two versions check. Equal steps say nothing about a dropped model, a weaker property or a smaller bound. */
 import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { type CfgValue, type Config, type Loc, loadModule, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
+import { type CfgValue, type Config, type Loc, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
 import { remembering } from '../../engines/index-node.ts';
 import { type AnyBinding, FAR_RUNS, generatedCount } from '../../runner/index.ts';
-import { findSpec, isLive, modelsOf, readsData, type Selected, wideConfig, wideModelsOf } from '../../runner/index-node.ts';
+import {
+  findSpec,
+  isLive,
+  loadSharedModule,
+  modelsOf,
+  readsData,
+  type Selected,
+  wideConfig,
+  wideModelsOf,
+} from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { fairnessOf, fingerprintOf } from './fingerprint-node.ts';
 
@@ -50,9 +59,11 @@ export type Checks = ReadonlyMap<string, ModelChecks | undefined>;
 interface Loaded {
   readonly module: ResolvedModule;
   readonly paths: readonly string[];
-  /** Each fingerprint is computed once for all models of a specification. */
   readonly hashes: Map<string, string | undefined>;
 }
+
+/** Each fingerprint is computed once for all models of a specification, and for both versions if it has not changed. */
+const fingerprints = new WeakMap<ResolvedModule, Loaded['hashes']>();
 
 /** The ordinary models of some bindings, followed by their wide models. */
 export function allModelsOf(bindings: readonly AnyBinding[]): readonly Selected[] {
@@ -69,12 +80,11 @@ function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded
   const spec = selected.model.spec ?? selected.binding.spec;
   const files = findSpec(home, spec, { config: join(dirname(spec), selected.model.config) });
   const { sources, read } = remembering(files.spec, files.config, files.read);
-  const loaded: Loaded = cache.get(spec) ?? {
-    module: loadModule(files.spec, read),
-    paths: [files.spec, ...sources.modules.values()].flatMap((source) => source?.path ?? []),
-    hashes: new Map(),
-  };
-  cache.set(spec, loaded);
+  const loaded = getOrCompute(cache, spec, (): Loaded => {
+    const module = loadSharedModule(files.spec, read);
+    const paths = [files.spec, ...sources.modules.values()].flatMap((source) => source?.path ?? []);
+    return { module, paths, hashes: getOrCompute(fingerprints, module, () => new Map()) };
+  });
   const config = parseConfig(wideConfig(files.config, selected.wide?.constants));
   const isUsed = ([subject]: Entry): boolean => selected.wide === undefined || /^(CONSTANT|VARIABLE|ASSUME)\b/.test(subject);
   const entries = [...bindingSettings(selected), ...configSettings(config, loaded).filter(isUsed)];
@@ -97,7 +107,12 @@ export function isOfBinding(subject: string): boolean {
   return ['model', 'size', 'walks', 'far', 'generated', 'relation', 'network', 'concurrency'].includes(subject);
 }
 
-function bindingSettings({ binding, model, wide }: Selected): readonly Entry[] {
+export function generatedIn({ binding, wide }: Selected): number {
+  return wide === undefined ? 0 : binding.open((typed) => generatedCount(typed, wide));
+}
+
+function bindingSettings(selected: Selected): readonly Entry[] {
+  const { binding, model, wide } = selected;
   const live = isLive(binding) ? binding.live : undefined;
   // Only the driver knows how many calls may overlap.
   const driver = live?.hasRaces === true ? live.driver({ constants: {}, actions: [], root: '', timeout: live.timeout }) : undefined;
@@ -106,7 +121,7 @@ function bindingSettings({ binding, model, wide }: Selected): readonly Entry[] {
     size: model.size,
     walks: JSON.stringify(model.walks),
     far: wide && JSON.stringify(wide.far ?? FAR_RUNS),
-    generated: wide && String(binding.open((typed) => generatedCount(typed, wide))),
+    generated: wide && String(generatedIn(selected)),
     relation: binding.relation ?? 'identical',
     network: JSON.stringify(live?.network),
     concurrency: driver?.gap?.match(/\d+/)?.[0],

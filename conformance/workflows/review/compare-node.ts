@@ -2,7 +2,7 @@
 
 import { usageError } from '../../checker/index.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import type { ModelJob, ModelReview } from './job.ts';
+import type { JobMessage, ModelJob, ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewWatcher } from './request.ts';
 
@@ -16,9 +16,9 @@ export interface Compared {
  * Compares the versions in each model. They run in one thread, where shared state could make them seem equal. If that is possible, equality
  * is confirmed by running each version in threads of its own.
  */
-export async function compareModels({ jobs, mayShareState }: Plan, size: number, watcher: ReviewWatcher): Promise<Compared> {
+export async function compareModels({ looks, jobs, mayShareState }: Plan, size: number, watcher: ReviewWatcher): Promise<Compared> {
   const schedule = new Schedule();
-  let models = await run(jobs, size, schedule, watcher);
+  let models = await run([...looks, ...jobs], size, schedule, watcher);
   const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
   for (const version of mayShareState ? (['after', 'before'] as const) : []) {
     if (models.some(({ refuted, changes }) => refuted + changes.length > 0)) break;
@@ -28,7 +28,7 @@ export async function compareModels({ jobs, mayShareState }: Plan, size: number,
     );
     const compares = { code: false, spec: false, checks: false };
     const single = again.map((job) => ({ ...job, before: job[version], after: job[version], compares }));
-    const results = await run(single, size, schedule, { ...watcher, onModel() {} });
+    const results = await run(single, size, schedule, { ...watcher, onModel() {}, onDifference() {} });
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
       if (alone === undefined) return model;
@@ -57,6 +57,8 @@ class Schedule {
   /** The clock starts when the first thread has loaded the versions. */
   private started: number | undefined;
   private readonly refuted: Set<string> = new Set();
+  /** The test that was the first to find a difference. It goes on until it has shrunk that. */
+  private shrinking: ModelJob | undefined;
   private searches = 0;
 
   start(): void {
@@ -77,8 +79,21 @@ class Schedule {
   }
 
   /** Whether a job that has reached this many states may go on. */
-  isWanted({ method, binding }: ModelJob, states: number): boolean {
-    return this.refuted.size === 0 || (method === 'search' && this.refuted.has(binding) && states <= 2 * AFTERWARDS.states);
+  isWanted(job: ModelJob, states: number): boolean {
+    const { method, binding } = job;
+    return (
+      this.refuted.size === 0 ||
+      job === this.shrinking ||
+      (method === 'search' && this.refuted.has(binding) && states <= 2 * AFTERWARDS.states)
+    );
+  }
+
+  /** Takes note of a difference that a test has not yet shrunk. @returns true if it is the first */
+  refute(job: ModelJob): boolean {
+    if (this.refuted.size > 0) return false;
+    this.refuted.add(job.binding);
+    this.shrinking = job;
+    return true;
   }
 
   /** Takes note of a result. @returns false if it was cut short after a refutation, and shows nothing */
@@ -96,18 +111,20 @@ const NOT_NEEDED = 'the change is already refuted';
 async function run(jobs: readonly ModelJob[], size: number, schedule: Schedule, watcher: ReviewWatcher): Promise<readonly ModelReview[]> {
   const pool = { size, interrupted: watcher.interrupted, module: new URL('./model-node.ts', import.meta.url), stopsItself: true };
   let heard = Date.now();
-  const results = await runInPool(jobs, pool, async (worker: PoolWorker<ModelJob, number, ModelReview>, planned) => {
+  const results = await runInPool(jobs, pool, async (worker: PoolWorker<ModelJob, JobMessage, ModelReview>, planned) => {
     const job = schedule.admit(planned);
     if (job === undefined) return [];
     const name = nameOf(job);
     let reached = 0;
     heard = Date.now();
     const ending = await worker.run(job, {
-      onMessage(states) {
+      onMessage(message) {
         schedule.start();
         heard = Date.now();
-        reached = states;
-        watcher.onModelProgress(name, states);
+        if (message !== 'differs') {
+          reached = message;
+          watcher.onModelProgress(name, message);
+        } else if (schedule.refute(job)) watcher.onDifference(name);
       },
       limit() {
         if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
@@ -121,7 +138,7 @@ async function run(jobs: readonly ModelJob[], size: number, schedule: Schedule, 
         `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
       );
     const review = answerOf(ending);
-    if (!schedule.accept(review)) return [];
+    if ((job.only !== undefined && review.refuted === 0) || !schedule.accept(review)) return [];
     watcher.onModel(review);
     return [review];
   });

@@ -23,6 +23,8 @@ export interface ModelJob extends LinkedModel {
   readonly checkedOut: string | undefined;
   readonly maxStates: number;
   readonly method: Method;
+  /** Set for a quick look at a wide model, which compares only these actions, and only in generated states. It counts only if it refutes. */
+  readonly only?: readonly string[] | undefined;
   /** The time that is left for the job, once its thread has loaded the versions. */
   readonly milliseconds: number;
 }
@@ -32,6 +34,9 @@ export type Method = 'search' | 'walks' | 'wide';
 
 /** Receives the number of states from time to time. It returns false if the job must end. */
 export type OnProgress = (states: number) => boolean;
+
+/** What a thread tells during a job: a number of states, or that it has found a difference, which it is now shrinking. */
+export type JobMessage = number | 'differs';
 
 /** Thrown to end a check when the time is up. */
 export class TimeUp extends Error {}

@@ -2,13 +2,13 @@
 import { stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import { bindingOf, OldVersionError } from './bounds-node.ts';
-import { emptyReview, type ModelJob, type ModelReview, NEW_BINDING } from './job.ts';
+import { emptyReview, type JobMessage, type ModelJob, type ModelReview, NEW_BINDING } from './job.ts';
 import { searchModel } from './search-node.ts';
 import { testModel } from './test-node.ts';
 import { sharedInput, startWatching } from './watch-node.ts';
 
-/** The messages are numbers of states. The first is sent when both versions are loaded. @throws TlaError if the new version cannot be loaded */
-export async function work(job: ModelJob, { send, progress, isStopped }: JobContext<number>): Promise<ModelReview> {
+/** The first message is sent when both versions are loaded. @throws TlaError if the new version cannot be loaded */
+export async function work(job: ModelJob, { send, progress, isStopped }: JobContext<JobMessage>): Promise<ModelReview> {
   const seconds = stopwatch();
   if (job.watched !== undefined) await startWatching();
   const [before, after] = [await bindingOf(job.before, job), await bindingOf(job.after, job)];
@@ -23,7 +23,7 @@ export async function work(job: ModelJob, { send, progress, isStopped }: JobCont
   };
   if (!onProgress(0)) return unread('the time limit was reached');
   const compared = async (): Promise<Partial<ModelReview>> => {
-    if (job.method !== 'search') return testModel(job, before, after, onProgress);
+    if (job.method !== 'search') return testModel(job, before, after, { onProgress, onDifference: () => send('differs') });
     return before === undefined ? { unread: NEW_BINDING } : searchModel(job, { before, after }, onProgress);
   };
   try {

@@ -7,7 +7,6 @@ import {
   type Config,
   codeOf,
   forEachChild,
-  loadModule,
   type OpSym,
   parseConfig,
   type ResolvedModule,
@@ -16,7 +15,7 @@ import {
 import { definitionPlace } from '../../explorer/index.ts';
 import type { Changed } from '../../mutation/index-node.ts';
 import { type AnyBinding, calledDefinitions, titleOf } from '../../runner/index.ts';
-import { findSpec } from '../../runner/index-node.ts';
+import { findSpec, loadSharedModule } from '../../runner/index-node.ts';
 import { groupBy } from '../../support/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
@@ -75,7 +74,7 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
   let config: Config;
   try {
     const files = findSpec(home, spec, { config: path });
-    module = loadModule(files.spec, files.read);
+    module = loadSharedModule(files.spec, files.read);
     config = parseConfig(files.config);
   } catch {
     return { pieces: new Map(), steps: new Set(), constants: new Set() };
@@ -207,6 +206,16 @@ export function counterpartsFor(pairing: Pairing, action: string): readonly Coun
   const isHelper = ({ name, usedBy }: Counterpart): boolean =>
     name !== action && name !== own && (used.has(name) || usedBy.includes(action));
   return [...paired(pairing, action, own), ...counterparts(pairing).filter(isHelper)];
+}
+
+/** The definitions among `steps` whose rule or code has changed, or uses something that has. This is a guess, to decide what to compare first. */
+export function touchedSteps(pairing: Pairing, steps: ReadonlySet<string>): readonly string[] {
+  const edited = counterparts(pairing);
+  const names = new Set(edited.map(({ name }) => name));
+  const users = new Set(edited.flatMap(({ usedBy }) => usedBy));
+  const usesEdited = (name: string): boolean =>
+    [pairing.code[1], pairing.specification[1]].some((pieces) => [...mentionedBy(name, pieces)].some((used) => names.has(used)));
+  return [...steps].filter((name) => users.has(name) || usesEdited(name));
 }
 
 /** A name and all names that its text mentions, transitively. Words are enough to choose what to show, and work in every language. */

@@ -23,6 +23,7 @@ import {
   type Locate,
   type Pairing,
   piecesOf,
+  touchedSteps,
 } from './places-node.ts';
 import type { Repository } from './repository-node.ts';
 import { type PlannedJob, Scope, type ScopeOptions } from './scope-node.ts';
@@ -38,6 +39,8 @@ export interface Plan {
   readonly checks: readonly CheckChange[];
   /** Whether the versions could influence each other in one thread, through a global variable or a package. */
   readonly mayShareState: boolean;
+  /** Quick looks at the changed actions in the wide models, which run before the jobs. */
+  readonly looks: readonly ModelJob[];
   /** In the order in which they run. */
   readonly jobs: readonly ModelJob[];
   /** The changed functions and definitions. */
@@ -104,6 +107,7 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
     after,
     checks: scope.checks,
     mayShareState: !scope.isClosed,
+    looks: inOrder(found.flatMap(({ binding, jobs, pairing, now }) => looksAt(binding, jobs, () => touchedSteps(pairing, now.steps)))),
     jobs: inOrder(found.flatMap(({ jobs }) => jobs)),
     apart: (reviewed) => found.flatMap(({ binding, now }) => apartOf(binding, now.constants, after.loaded.home, reviewed, edited)),
     counterparts: edited,
@@ -121,6 +125,13 @@ function inOrder(jobs: readonly PlannedJob[]): readonly ModelJob[] {
   const turns = [...groupBy(jobs.filter(isWide), ({ binding }) => binding).values()].flatMap((own) => [...own.entries()]);
   const others = jobs.filter((job) => !isWide(job)).sort((a, b) => a.expectedStates - b.expectedStates);
   return [...turns.sort(([a], [b]) => a - b).map(([, job]) => job), ...others];
+}
+
+/** The actions of a binding that only refines its specification are events, whose names do not tell which code they run. */
+function looksAt(binding: AnyBinding, jobs: readonly PlannedJob[], touched: () => readonly string[]): readonly PlannedJob[] {
+  const wide = binding.relation === 'refines' ? [] : jobs.filter(({ hasGeneratedStates }) => hasGeneratedStates);
+  const only = wide.length === 0 ? [] : touched();
+  return only.length === 0 ? [] : wide.map((job) => ({ ...job, only }));
 }
 
 type Loaded = Omit<Ready, 'checks'>;

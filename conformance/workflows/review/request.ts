@@ -25,6 +25,8 @@ export interface ReviewRequest {
 export interface ReviewWatcher {
   onPlanned(models: number): void;
   onModelProgress(name: string, states: number): void;
+  /** A test has found a difference between code and specification, and is shrinking it. */
+  onDifference(name: string): void;
   onModel(review: ModelReview): void;
   onSlipProgress(model: string): void;
   interrupted(): boolean;

@@ -5,7 +5,7 @@ import type { Compiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, isDefault, titleOf } from '../../runner/index.ts';
 import { expectedStates, isChild, type Selected } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
-import { allModelsOf, type CheckChange, changedChecks } from './checks-node.ts';
+import { allModelsOf, type CheckChange, changedChecks, generatedIn } from './checks-node.ts';
 import { changedDependency, isSameCode, isSelfContained } from './evidence-node.ts';
 import type { Method, ModelJob } from './job.ts';
 import type { Range, Repository } from './repository-node.ts';
@@ -17,6 +17,7 @@ export type ScopeOptions = ReviewRequest & { readonly range: Range };
 export interface PlannedJob extends ModelJob {
   /** An estimate of the model's size. */
   readonly expectedStates: number;
+  readonly hasGeneratedStates: boolean;
 }
 
 export class Scope {
@@ -105,6 +106,7 @@ export class Scope {
         model: one.model.name,
         method: methodOf(one),
         expectedStates: expectedStates(catalogue, one),
+        hasGeneratedStates: generatedIn(one) > 0,
         isExplored: isExplored && one.model.spec === undefined,
         compares: { ...one.compares, spec: one.compares.spec && !isCovered },
       })),

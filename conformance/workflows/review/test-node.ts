@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Tagged } from '../../../src/core/index.ts';
-import type { Program } from '../../checker/index.ts';
+import { type Program, usageError } from '../../checker/index.ts';
 import { endOf, stepDifference } from '../../explorer/index.ts';
 import {
   type AnyBinding,
@@ -21,6 +21,7 @@ import {
   searchWaiting,
   stoppedResult,
   type Waiting,
+  type WideModel,
 } from '../../runner/index.ts';
 import { checkLive, isChild, isLive, type Selected, testWide } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
@@ -32,19 +33,27 @@ import { reviewLink } from './links-node.ts';
 import { SampledChanges } from './sampled-node.ts';
 import { type Identity, Recorder, type Trails } from './trails.ts';
 
+export interface Listener {
+  readonly onProgress: OnProgress;
+  /** Called when the new code and the new specification differ, before the difference is shrunk. */
+  onDifference(): void;
+}
+
 /** @param before undefined if the binding is new @throws TlaError if the new version cannot be loaded */
 export async function testModel(
   job: ModelJob,
   before: AnyBinding | undefined,
   after: AnyBinding,
-  onProgress: OnProgress,
+  listener: Listener,
 ): Promise<Partial<ModelReview>> {
   if (isChild(after) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
-  const test = new ModelTest(job, selectedIn(after, job), onProgress);
+  const test = new ModelTest(job, selectedIn(after, job), listener);
   let found: Partial<ModelReview> = {};
   try {
-    const own = await test.run(boundTo(after, await newModel(job, after)), job.compares.checks || job.compares.spec);
-    found = findingsOf(job, own);
+    const version = boundTo(after, await newModel(job, after));
+    if (job.only !== undefined) return findingsOf(job, version, await test.look(version, job.only));
+    const own = await test.run(version, true);
+    found = findingsOf(job, version, own.result);
     if (own.result.verdict !== 'identical') return found;
     if (before === undefined) return { ...found, leftOut: NEW_BINDING };
     const { leftOut = found.leftOut, ...compared } = await test.compare(before, own);
@@ -64,7 +73,7 @@ interface Tested {
 }
 
 /** What the test of the new version shows by itself. */
-function findingsOf(job: ModelJob, { version, result }: Tested): Partial<ModelReview> {
+function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Partial<ModelReview> {
   const { states, transitions, depth, divergence, violation, message, live, properties } = result;
   const counts = { states, transitions, depth };
   if (divergence !== undefined) return { ...counts, ...refutation(job, version, divergence), complete: true };
@@ -86,28 +95,39 @@ function refutation(job: ModelJob, version: Bound, divergence: Divergence): Part
   };
 }
 
+/** Thrown to end a test at its first difference, without shrinking it. */
+class Found extends Error {}
+
 class ModelTest {
   /** The number of states that the latest test has reported. */
   states = 0;
   private readonly labels: Labels = new Labels();
   private readonly job: ModelJob;
   private readonly selected: Selected;
-  private readonly onProgress: OnProgress;
+  private readonly listener: Listener;
+  /** Once a difference is found, the time limit must not lose it. */
+  private hasDifference = false;
 
-  constructor(job: ModelJob, selected: Selected, onProgress: OnProgress) {
+  constructor(job: ModelJob, selected: Selected, listener: Listener) {
     this.job = job;
     this.selected = selected;
-    this.onProgress = onProgress;
+    this.listener = listener;
   }
 
   /** @throws TimeUp */
   private readonly goOn = ({ states }: Pick<LockstepProgress, 'states'> = this): void => {
     this.states = states;
-    if (!this.onProgress(states)) throw new TimeUp();
+    if (!this.listener.onProgress(states) && !this.hasDifference) throw new TimeUp();
   };
 
-  /** Tests a version against its own specification, with the settings of the new model. */
-  run(version: Bound, withProperties: boolean): Promise<Tested> {
+  private readonly onDifference = (): void => {
+    this.hasDifference = true;
+    this.listener.onDifference();
+  };
+
+  /** Tests a version against its own specification, with the settings of the new model. @param isReviewed true for the new version in its own bounds */
+  run(version: Bound, isReviewed: boolean): Promise<Tested> {
+    const { checks, spec } = this.job.compares;
     const { binding } = version;
     const { wide, model } = this.selected;
     const onProgress = this.goOn;
@@ -118,7 +138,7 @@ class ModelTest {
       readonly onPair: OnPair<S, A>;
     } => {
       const recorder = new Recorder<S, A>(this.labels, isLive(binding) && binding.live.hasRaces);
-      const inspection = new Inspection<S, A>(version.model, binding.relation ?? 'identical', withProperties, undefined);
+      const inspection = new Inspection<S, A>(version.model, binding.relation ?? 'identical', isReviewed && (checks || spec), undefined);
       trails = (identity) => recorder.trails(identity);
       const onPair: OnPair<S, A> = (pair, path, around) => {
         inspection.visit({ pair, path, ...around });
@@ -134,8 +154,15 @@ class ModelTest {
       if (wide === undefined) return finished(walked(program, typed));
       const { recorder, inspection, onPair } = observers<S, A>();
       // The old version may have no generator.
-      const generated = binding !== this.selected.binding && typed.wide?.states === undefined ? 0 : wide.generated;
-      const options = { far: wide.far, generated, seed: DEFAULT_SEED, onProgress, onRun: recorder.onRun };
+      const generated = !isReviewed && typed.wide?.states === undefined ? 0 : wide.generated;
+      const options = {
+        far: wide.far,
+        generated,
+        seed: DEFAULT_SEED,
+        onProgress,
+        onRun: recorder.onRun,
+        onDifference: isReviewed ? this.onDifference : undefined,
+      };
       return inspection.judged(await testWide(program, typed, options, onPair));
     };
     const options = {
@@ -152,6 +179,32 @@ class ModelTest {
         : await binding.open((typed) => pure(program, typed));
       return { version, result, trails };
     });
+  }
+
+  /** Looks for a difference in some actions. Generated states show one soonest, but a far run also shows that it is reachable. */
+  async look(version: Bound, only: readonly string[]): Promise<LockstepResult> {
+    const { far, generated } = this.selected.wide ?? {};
+    const test = (options: Pick<WideModel, 'far' | 'generated'>, onDifference?: () => void): Promise<LockstepResult> =>
+      version.program.run((program) =>
+        version.binding.open((typed) =>
+          testWide(program, typed, { ...options, only, onDifference, seed: DEFAULT_SEED, onProgress: this.goOn }),
+        ),
+      );
+    const inStates = { far: { count: 0, depth: 0 }, generated };
+    try {
+      return await test(inStates, () => {
+        throw new Found();
+      });
+    } catch (error) {
+      if (!(error instanceof Found)) throw error;
+    }
+    this.onDifference();
+    const inRuns = await test({ far, generated: 0 });
+    const result = inRuns.divergence === undefined ? await test(inStates) : inRuns;
+    // The other models have been dropped by now, so the review must not pass.
+    if (result.divergence === undefined)
+      throw usageError('The code is not deterministic: a difference did not occur when the same test was repeated');
+    return result;
   }
 
   /** Finds the steps that have changed. @param own the test that the new version has passed @throws OldVersionError */

@@ -196,6 +196,14 @@ test('after a refutation, review runs only searches that may give a shortest pat
   expect(out).toMatch(/^REFUTED 1 action changed \(Drain\).* in 2 of 2 models\. Not run: tank\/far\./m);
 });
 
+test('review looks at the changed action in generated states before it runs a wide model in full', async () => {
+  const project = tank('generated')
+    .edit(['binding.js', 'models: [{ ...wide,', "models: [{ ...wide, name: 'first', generated: 0 }, { ...wide,"])
+    .commit()
+    .edit(['tank.js', '> 2', '> 2 && levelOf(s) < 500']);
+  expect((await review(project)).out).toMatch(/^REFUTED .* Not run: tank\/first\./m);
+});
+
 describe('the time limit', () => {
   /** The project's code moves the clock of its thread, which may be this one. */
   const LATER = 'const later = () => { const now = Date.now; Date.now = () => now() + 3_600_000; };\n';
