@@ -212,6 +212,19 @@ function change({ draw, c }: Scene, id: string, term: Term): Entry {
   return { term, type: 'config', config: configuration(draw, draw.oneIn(2) ? c.servers.filter((j) => j !== id) : c.servers) };
 }
 
+/** A leader that may add servers: it has committed a configuration that has a learner and leaves out another server. */
+function recruiter(scene: Scene, id: string): Server {
+  const { draw, c, past } = scene;
+  const { term, log } = draw.pick(past.reigns);
+  const others = shuffled(
+    draw,
+    c.servers.filter((j) => j !== id),
+  ).slice(1);
+  const config = { voters: [id, ...others.slice(1)].toSorted(compare), learners: others.slice(0, 1) };
+  const line: Line = [...log, { term, type: 'config', config }];
+  return leader(scene, follower(scene, id, term, line, endOf(past, line)));
+}
+
 function inRole(scene: Scene, id: string): Server {
   const { draw, past, isSettled } = scene;
   const first = past.origin.lastIncludedIndex;
@@ -231,8 +244,9 @@ function inRole(scene: Scene, id: string): Server {
 }
 
 export function serverOf(scene: Scene, id: string): Server {
-  const { c } = scene;
-  const server = inRole(scene, id);
+  const { draw, c, isSettled } = scene;
+  // The models of running servers can afford few states, so they cannot leave this to chance.
+  const server = isSettled && draw.oneIn(10) ? recruiter(scene, id) : inRole(scene, id);
   const options = { ...(c.leases && timed(scene, server)), ...(hasOptions(c) && { extended: extended(scene, server) }) };
   return { ...server, state: { ...server.state, ...options } };
 }
