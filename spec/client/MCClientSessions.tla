@@ -39,6 +39,11 @@ SomeReads == [c \in Client |-> IF c = c1 THEN {10, 13, 14, 17} ELSE {n \in 1 .. 
 ManyWrites == [c \in Client |-> (1 .. 20) \ SomeReads[c]]
 Ticks == 0 .. 12
 
+\* For wide models: enough operations to fill a large window, and some with numbers around 2^8 and 2^16. Two in seven are reads.
+WideSerials == (1 .. 72) \cup (252 .. 259) \cup (65532 .. 65539)
+WideReads == [c \in Client |-> {n \in WideSerials : n % 7 \in {5, 6}}]
+WideWrites == [c \in Client |-> WideSerials \ WideReads[c]]
+
 \* A leader's clock is near the latest time in the log, so that time passes gradually and sometimes goes back.
 SteadyClocks ==
     suffix # <<>> =>

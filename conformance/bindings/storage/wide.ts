@@ -1,3 +1,4 @@
-export const logFileWide = undefined;
-export const pageStoreWide = undefined;
-export const raftOnDiskWide = undefined;
+/** The wide models of the three parts of src/storage. */
+export { logFileWide } from './wide-log-file.ts';
+export { pageStoreWide } from './wide-page-store.ts';
+export { raftOnDiskWide } from './wide-raft-on-disk.ts';
