@@ -28,7 +28,7 @@ function outcomeOf(code: Code, c: Omit<ClientModelConfig, 'bounds'>, s: Observed
   }
 }
 
-/** The list machine with a response that depends on the operation and the time. Serial numbers in models are below 100. */
+/** The list machine with a response that depends on the operation and the time. */
 const echo: StateMachine<readonly Op[], Op, number> = {
   init: [],
   execute: (value, op, time) => ({ value: [...value, op], response: echoOf(op, time) }),

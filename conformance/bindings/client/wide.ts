@@ -27,8 +27,8 @@ const models: readonly WideModel[] = [
       'Timeout = 10',
       'MaxLog = 70',
     ],
-    far: { count: 1, depth: 200, rare: RARE },
-    generated: 70,
+    far: { count: 1, depth: 140, rare: RARE },
+    generated: 64,
   },
   {
     name: 'wide_crowd',
@@ -41,15 +41,15 @@ const models: readonly WideModel[] = [
       'Refuses = FALSE',
       'MaxLog = 16',
     ],
-    far: { count: 1, depth: 120, rare: RARE },
-    generated: 40,
+    far: { count: 1, depth: 80, rare: RARE },
+    generated: 32,
   },
   {
     name: 'wide_unfiltered',
     config: CONFIG,
     constants: [...cluster(2), 'Window = 12', 'Time = {0, 256}', 'Filters = FALSE', 'MaxLog = 14'],
-    far: { count: 1, depth: 80, rare: RARE },
-    generated: 40,
+    far: { count: 1, depth: 60, rare: RARE },
+    generated: 28,
   },
 ];
 

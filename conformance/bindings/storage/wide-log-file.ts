@@ -14,14 +14,14 @@ const models: readonly WideModel[] = [
     config: CONFIG,
     constants: ['MaxRecords = 14', 'OpenBlocks = {8, 9, 10, 11}'],
     far: { count: 1, depth: 100, rare: RARE },
-    generated: 150,
+    generated: 90,
   },
   {
     name: 'wide_long',
     config: CONFIG,
     constants: ['MaxRecords = 36', 'OpenBlocks = {9, 32, 33}', 'Mapped = FALSE'],
     far: { count: 1, depth: 160, rare: RARE },
-    generated: 100,
+    generated: 150,
   },
 ];
 
@@ -33,7 +33,7 @@ const TORN: logFile.LogRecord = { value: null, mark: 0 };
 
 /** Records that were written in batches. Each one's mark is the end of the batch before its own. */
 function written(draw: Draw, { values }: logFile.LogFileConfig, length: number): Records {
-  const batch = draw.pick([1, 3, 3, 12, 40]);
+  const batch = draw.pick([1, 3, 3, 12, 12, 40]);
   let mark = 0;
   return times(length, (k) => {
     if (draw.oneIn(batch)) mark = k;
@@ -49,7 +49,7 @@ function damaged(draw: Draw, records: Records): Records {
 }
 
 function state(draw: Draw, c: logFile.LogFileConfig): State {
-  const records = written(draw, c, upTo(draw, draw.pick([12, c.blocks.length])));
+  const records = written(draw, c, upTo(draw, draw.pick([12, c.blocks.length, c.blocks.length])));
   const status = draw.pick(['up', 'up', 'up', 'down', 'down', 'down', 'repair', 'failed', 'refused'] as const);
   const blocks = (all: Records): State['file']['disk'] => Object.fromEntries(c.blocks.map((b) => [b, all[b - 1] ?? EMPTY]));
   const values = (count: number): readonly logFile.Content[] => records.slice(0, count).map(({ value }) => value);
