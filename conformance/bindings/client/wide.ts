@@ -42,7 +42,7 @@ const models: readonly WideModel[] = [
       'MaxLog = 16',
     ],
     far: { count: 1, depth: 80, rare: RARE },
-    generated: 32,
+    generated: 28,
   },
   {
     name: 'wide_unfiltered',

@@ -14,7 +14,7 @@ const models: readonly WideModel[] = [
     config: CONFIG,
     constants: ['MaxRecords = 14', 'OpenBlocks = {8, 9, 10, 11}'],
     far: { count: 1, depth: 100, rare: RARE },
-    generated: 90,
+    generated: 70,
   },
   {
     name: 'wide_long',

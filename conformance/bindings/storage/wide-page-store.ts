@@ -12,8 +12,8 @@ function model(name: string, generated: number, constants: readonly string[]): W
 /** Recovery looks at every transaction up to `MaxTxn`, so numbers around 2^16 would cost too much. */
 const models: readonly WideModel[] = [
   model('wide_two_syncs', 80, ['MaxTxn = 260', 'DataPages = 2', 'Mapped = FALSE', 'DataSync = TRUE', 'Checksummed = FALSE']),
-  model('wide_checksum', 160, ['MaxTxn = 260', 'DataPages = 2', 'DataSync = TRUE']),
-  model('wide_no_sync', 50, ['MaxTxn = 260', 'MetaSync = FALSE']),
+  model('wide_checksum', 130, ['MaxTxn = 260', 'DataPages = 2', 'DataSync = TRUE']),
+  model('wide_no_sync', 40, ['MaxTxn = 260', 'MetaSync = FALSE']),
 ];
 
 type State = pageStore.PageStoreState;

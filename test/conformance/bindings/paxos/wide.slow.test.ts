@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { paxosBinding } from '../../../../conformance/bindings/paxos/binding.ts';
+import { paxosWide } from '../../../../conformance/bindings/paxos/wide.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { majorities, paxos } from '../../../../src/paxos/index.ts';
+
+type Protocol = typeof paxos.protocol;
+
+const { step, durable } = paxos.protocol;
+
+function check(model: string, changed: Partial<Protocol>, majoritiesOf = majorities): Promise<unknown> {
+  const binding = paxosBinding({ ...paxos, protocol: { ...paxos.protocol, ...changed } }, majoritiesOf);
+  return expectLockstep({ ...binding, wide: paxosWide }, { model, coverage: 'none' });
+}
+
+test('finds that three of six acceptors are taken for a majority', async () => {
+  const atMostThree: typeof majorities = (acceptors) => majorities(acceptors).map((quorum) => quorum.slice(0, 3));
+  await expect(check('wide_6', {}, atMostThree)).rejects.toThrow(/(Learn|Phase2a|ReceivePromise)/);
+});
+
+test('finds that the highest vote is chosen by sorting ballots as strings', async () => {
+  const sorting: Protocol['step'] = (c, self, s, input) => {
+    if (s.role !== 'proposer' || input.type !== 'Phase2a') return step(c, self, s, input);
+    const ballots = s.promises.map((m) => m.maxVBal);
+    const highest = ballots.toSorted().at(-1);
+    return step(c, self, { ...s, promises: s.promises.map((m) => (m.maxVBal === highest ? m : { ...m, maxVBal: -1 })) }, input);
+  };
+  await expect(check('wide_4', { step: sorting })).rejects.toThrow(/Phase2a/);
+});
+
+test('finds that a proposer stores its ballot in two bytes', async () => {
+  const short: Protocol['durable'] = (s) => durable(s.role === 'proposer' ? { ...s, bal: s.bal % 2 ** 16 } : s);
+  await expect(check('wide_1', { durable: short })).rejects.toThrow(/RestartProposer/);
+});
