@@ -19,6 +19,8 @@ import {
 import type { Action } from './cluster.ts';
 
 const RARE = ['Restart', 'Timeout'];
+/** A candidate that pulls gives up, so elections seldom end unless pulls are rare. Requests must then be rare too, or no log catches up. */
+const RARE_IN_PULL = [...RARE, 'PullEntries', 'ClientRequest'];
 
 /** A state costs more in a larger cluster, so those get fewer. */
 const SIZES = [
@@ -31,12 +33,12 @@ const SIZES = [
 ];
 
 /** @param factor multiplies the numbers of generated states */
-function models(module: string, factor: number): readonly WideModel[] {
+function models(module: string, rare: readonly string[], factor: number): readonly WideModel[] {
   return SIZES.map(({ servers, depth, generated }) => ({
     name: `wide_${servers}`,
     config: `models/${module}_walks.cfg`,
     constants: [`Server = ${setOf('s', servers)}`, 'MaxIndex = 0'],
-    far: { count: 1, depth, rare: RARE },
+    far: { count: 1, depth, rare },
     generated: Math.round(factor * generated),
   }));
 }
@@ -142,7 +144,7 @@ function pushMessage(draw: Draw, at: Occasion): push.Message {
 }
 
 export const basicRaftWide: Wide<System<push.State, push.Message>, Action<push.Input>> = {
-  models: models('MCBasicRaft', 1),
+  models: models('MCBasicRaft', RARE, 1),
   lose: withoutOld,
   states: ({ constant, drawn }) =>
     drawn((draw) => {
@@ -171,7 +173,7 @@ function pullMessage(draw: Draw, at: Occasion): pull.Message {
 
 export const basicPullRaftWide: Wide<System<pull.State, pull.Message>, Action<pull.Input>> = {
   // Its leaders have no action for each follower and index, so a state costs less.
-  models: models('MCBasicPullRaft', 1.25),
+  models: models('MCBasicPullRaft', RARE_IN_PULL, 1.25),
   lose: withoutOld,
   states: ({ constant, drawn }) =>
     drawn((draw) => {

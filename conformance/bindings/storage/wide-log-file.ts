@@ -41,11 +41,11 @@ function written(draw: Draw, { values }: logFile.LogFileConfig, length: number):
   });
 }
 
-/** The records after a fault. A few are missing, mostly next to the highest mark, which decides between recovery and refusal. */
-function damaged(draw: Draw, records: Records): Records {
+/** The records after a fault. A few are missing, often in open blocks or next to the highest mark, which decides whether to refuse. */
+function damaged(draw: Draw, { blocks, openBlocks = blocks }: logFile.LogFileConfig, records: Records): Records {
   const marked = records.at(-1)?.mark ?? 0;
-  const holes = times(draw.below(4), () => (draw.oneIn(2) ? marked - 1 + draw.below(3) : upTo(draw, records.length - 1)));
-  return records.map((record, k) => (holes.includes(k) ? draw.pick([TORN, EMPTY]) : record));
+  const holes = times(draw.below(4), () => draw.pick([marked + draw.below(3), upTo(draw, records.length), draw.pick(openBlocks)]));
+  return records.map((record, k) => (holes.includes(k + 1) ? draw.pick([TORN, EMPTY]) : record));
 }
 
 function state(draw: Draw, c: logFile.LogFileConfig): State {
@@ -60,7 +60,7 @@ function state(draw: Draw, c: logFile.LogFileConfig): State {
   const page = machine(upTo(draw, applied));
   const history = { wrote: values(records.length), acked: values(upTo(draw, synced)), rotten: draw.oneIn(6) };
   if (status === 'down' || status === 'refused') {
-    const disk = blocks(damaged(draw, records));
+    const disk = blocks(damaged(draw, c, records));
     return { file: { cache: disk, disk, dirty: [] }, status, length: 0, synced: 0, memory: page, page, history };
   }
   // A repair erases the records after the log. The kernel may have written some of the unsynced blocks.
