@@ -42,6 +42,10 @@ ShorterIsNewer ==
     /\ \A i \in Server : currentTerm[i] > 1 => log[s1] = <<1, 1>>
     /\ \A i \in Server : log[i] # <<>> => log[i] \in {<<1>>, <<1, 1>>, <<2>>}
 
+\* Equals Overlap, but is affordable with many members: some majority of the new members misses Q
+\* exactly if those outside Q are a majority. Replaces Overlap in wide models.
+LeavesNoMajority(old, new) == \A Q \in SUBSET old : ~ (IsMajority(Q, old) /\ IsMajority(new \ Q, new))
+
 -----------------------------------------------------------------------------
 
 \* A change may replace any members. Replaces Overlap.

@@ -55,6 +55,9 @@ OneByOne == <<{s1}, {s2}, {s3}, {s1}, {s2}, {s3}>>
 \* @type: Seq(Set(NAME));
 EachTwice == <<{s1}, {s2}, {s1}, {s2}>>
 AnyVoter == [t \in 1 .. 12 |-> Voter]
+\* The same for any number of terms. A wide model overrides LastElection.
+LastElection == 1
+AnyVoterOften == [t \in 1 .. LastElection |-> Voter]
 
 \* Values for SyncFrom.
 FromAnyone == [i \in Server |-> Server]

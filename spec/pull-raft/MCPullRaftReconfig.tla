@@ -59,6 +59,9 @@ AnyOfFive ==
     {Members(voters, Server \ voters) : voters \in {{s1, s2, s3}, {s1, s2, s3, s4}, {s1, s2, s3, s5}, {s1, s4, s5}, {s1, s2}, {s2, s3}, {s4}, Server}}
         \cup {Members(voters, {}) : voters \in {{s1, s2, s3}, {s2, s3, s4, s5}, {s3, s4, s5}, {s1, s2, s4}, {s2}}}
 AnyOfAll == UNION {{Members(voters, learners) : learners \in SUBSET (Server \ voters)} : voters \in SUBSET Server \ {{}}}
+\* For more servers than AnyOfAll can afford. A wide model overrides VoterSets.
+VoterSets == {}
+SomeOfAll == UNION {{Members(voters, {}), Members(voters, Server \ voters)} : voters \in VoterSets}
 TwoJoin == {Members({s1, s2, s3}, {s4, s5}), Members({s1, s2, s3, s4}, {s5}), Members(Server, {})}
 SecondLeaves == {Members({s1}, {})}
 OthersLeave == {Members({s1, s3}, {}), Members({s1}, {})}
@@ -74,6 +77,10 @@ EachThenBoth == <<{s1}, {s2}, {s1, s3}>>
 SecondStands == <<{s2}>>
 BothStand == <<{s1, s2}>>
 OneThenBoth == <<{s1}, {s1, s2}>>
+
+\* Equals Overlap, but is affordable with many members: some majority of the new members misses Q
+\* exactly if those outside Q are a majority. Replaces Overlap in wide models.
+LeavesNoMajority(old, new) == \A Q \in SUBSET old : ~ (IsMajority(Q, old) /\ IsMajority(new \ Q, new))
 
 -----------------------------------------------------------------------------
 

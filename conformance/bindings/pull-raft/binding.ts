@@ -1,5 +1,5 @@
 /** Binds src/pull-raft to spec/pull-raft/PullRaft.tla. The bindings of the features reuse this mapping of states and messages. */
-import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
+import { type Assembly, at, items, kept, type List, type Model } from '../../../src/core/index.ts';
 import type {
   CommittedEntry,
   ConfigId,
@@ -115,9 +115,7 @@ interface Values {
 }
 
 /** In a model, a snapshot contains the entries themselves, as JSON. */
-function entriesIn({ machine }: PullRaftSnapshot): readonly Entry[] {
-  return machine.map((text): Entry => JSON.parse(text));
-}
+const entriesIn = kept(({ machine }: PullRaftSnapshot): readonly Entry[] => machine.map((text): Entry => JSON.parse(text)));
 
 export function values(t: Tla, { servers }: PullRaftModelConfig): Values {
   const nil = t.model('Nil');
@@ -162,9 +160,10 @@ export function pullRaftVariables(t: Tla, config: PullRaftModelConfig): Variable
   const reading = t.cached((x: Reading) =>
     t.record({ queue: v.names(x.queue), batch: v.names(x.batch), round: t.int(x.round), acks: v.names(x.acks) }),
   );
-  const log = t.cached((p: PullRaftState) =>
-    p.snapshot === undefined ? v.log(p.log) : t.seq([...entriesIn(p.snapshot), ...items(p.log)].map(v.entry)),
+  const logAfter = kept((snapshot: PullRaftSnapshot) =>
+    t.cached((x: List<Entry>) => t.seq([...entriesIn(snapshot), ...items(x)].map(v.entry))),
   );
+  const log = (p: PullRaftState): TlaValue => (p.snapshot === undefined ? v.log(p.log) : logAfter(p.snapshot)(p.log));
   const elections = t.cached((x: readonly Election[]) => recordSet(t, x));
   const written = t.cached((x: readonly (readonly Entry[])[]) => t.seq(x.map(v.log)));
   const committed = t.cached((x: readonly CommittedEntry[]) =>
