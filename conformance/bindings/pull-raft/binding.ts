@@ -115,7 +115,9 @@ interface Values {
 }
 
 /** In a model, a snapshot contains the entries themselves, as JSON. */
-const entriesIn = kept(({ machine }: PullRaftSnapshot): readonly Entry[] => machine.map((text): Entry => JSON.parse(text)));
+export const entriesIn: (snapshot: PullRaftSnapshot) => readonly Entry[] = kept(({ machine }: PullRaftSnapshot): readonly Entry[] =>
+  machine.map((text): Entry => JSON.parse(text)),
+);
 
 export function values(t: Tla, { servers }: PullRaftModelConfig): Values {
   const nil = t.model('Nil');

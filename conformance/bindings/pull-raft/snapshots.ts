@@ -1,12 +1,20 @@
 /** Binds snapshots to spec/pull-raft/PullRaftInitialSync.tla, action by action and event by event. */
-import type { ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, SnapshotsEvent } from '../../../src/pull-raft/index.ts';
+import { at, compare, kept } from '../../../src/core/index.ts';
+import type {
+  ObservedPullRaft,
+  PullRaftMessage,
+  PullRaftModelConfig,
+  PullRaftSnapshot,
+  PullRaftState,
+  SnapshotsEvent,
+} from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import { asNames, asNumber, type Binding, type Plain, type Tla } from '../../runner/index.ts';
 import { type Named, prefixed, specStepOf } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { strangersOf } from '../common/systems.ts';
-import { type Code, perMember, pullRaftConfig, pullRaftVariables, source, systemOf, type Variables } from './binding.ts';
+import { type Code, entriesIn, perMember, pullRaftConfig, pullRaftVariables, source, systemOf, type Variables } from './binding.ts';
 import { ACTIONS, type Variable } from './generated.ts';
 import { owedSteps, type Running, runningProperties } from './running.ts';
 import { syncRuns } from './runs.ts';
@@ -34,6 +42,21 @@ export function syncVariables(t: Tla, config: PullRaftModelConfig): Variables<Sy
   return { ...pullRaftVariables(t, config), base: perMember(t, config, (p) => t.int(code.Base(p))) };
 }
 
+/**
+ * Tests whether a member's snapshot has the position and the retained entries that its state machine implies. The specification's variables
+ * show neither, so a fault in them would otherwise appear only when a later query asks for that very entry.
+ */
+function snapshotFits({ maxRetained = 0 }: PullRaftModelConfig): (s: PullRaftState) => boolean {
+  const judged = kept((snapshot: PullRaftSnapshot): { readonly fits: boolean } => {
+    const all = entriesIn(snapshot);
+    const positionAt = (index: number): code.Position => ({ term: all[index - 1]?.term ?? 0, index });
+    const oldest = Math.max(0, all.length - maxRetained);
+    const retained = maxRetained === 0 ? undefined : { after: positionAt(oldest), entries: all.slice(oldest) };
+    return { fits: compare([snapshot.position, snapshot.retained], [positionAt(all.length), retained]) === 0 };
+  });
+  return ({ snapshot }) => snapshot === undefined || judged(snapshot).fits;
+}
+
 /** The binding of PullRaftInitialSync.tla, action by action. */
 export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> {
   const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> = {
@@ -51,10 +74,15 @@ export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft,
       { name: 'together' },
     ]),
     code: (constant) => names.model(systemOf(own.pullRaftSnapshots, pullRaftSyncConfig(constant))),
-    refinement: (t, constant) => ({
-      variables: syncVariables(t, pullRaftSyncConfig(constant)),
-      actions: names.table(names.stepOf(specStepOf(t))),
-    }),
+    refinement: (t, constant) => {
+      const config = pullRaftSyncConfig(constant);
+      const fits = snapshotFits(config);
+      return {
+        variables: syncVariables(t, config),
+        actions: names.table(names.stepOf(specStepOf(t))),
+        properties: { SnapshotFitsItsEntries: ({ action }, to) => fits(at(to.processes, action.i)) },
+      };
+    },
     source,
   };
   return withDeepModels(binding, names.runs(syncRuns), [
@@ -78,6 +106,7 @@ export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, Snap
       const config = pullRaftSyncConfig(constant);
       const specStep = names.stepOf(specStepOf(t));
       const planned = plannedSteps(config, own, specStep);
+      const fits = snapshotFits(config);
       return {
         variables: syncVariables(t, config),
         actions: { ...coreEvents(planned), TakeSnapshot: planned },
@@ -94,7 +123,7 @@ export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, Snap
           };
         }),
         owed: owedSteps(config, specStep),
-        properties: runningProperties(config, own),
+        properties: runningProperties(config, own, { SnapshotFitsItsEntries: (_, { state }) => fits(state) }),
       };
     },
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),

@@ -20,9 +20,6 @@ export interface Member<S extends PullRaftState = PullRaftState> {
 const NO_POSITION: Position = { term: 0, index: 0 };
 const NO_READING: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
 
-/** A learner may get a vote if it is at most this many responses behind. */
-const RESPONSES_BEHIND = 64;
-
 type Seat = Pick<Member, 'i' | 'voters'>;
 
 /**
@@ -47,20 +44,18 @@ export function reportedIndex({ i, voters, log }: Omit<Member, 's' | 'leader'>, 
 /** What a primary knows of the others. Most have reported an entry of its term, and some have a long log from an older term. */
 function reportsTo(draw: Draw, past: Past, i: string, log: Log, term: number): PositionMap {
   const own = log.filter((entry) => entry.term === term).length;
-  const farBehind = log.length - RESPONSES_BEHIND * (past.c.maxEntries ?? 0);
   return mapOf(past.c.servers, (j) => {
     if (j === i) return NO_POSITION;
     if (draw.oneIn(8)) return positionNear(draw, past, positionIn(log));
-    if (farBehind > 2 && draw.oneIn(3)) return { term, index: farBehind - draw.below(3) };
     return positionIn(log, log.length - own + upTo(draw, own));
   });
 }
 
 function readingOf(draw: Draw, past: Past, seat: Seat, term: number): Reading {
   const { reads, distinctRounds } = past.c;
-  const batch = draw.oneIn(3) ? none<string>() : subset(draw, reads);
+  const batch = draw.oneIn(2) ? none<string>() : subset(draw, reads);
   const queue = draw.oneIn(4) ? none<string>() : subset(draw, without(reads, batch));
-  const rounds = draw.oneIn(3) ? 0 : belowBoundary(draw) + draw.below(4);
+  const rounds = batch.length === 0 && draw.oneIn(2) ? 0 : belowBoundary(draw) + draw.below(4);
   const round = distinctRounds === true && rounds > 0 ? 2 ** 30 + (term % 1024) + 1024 * rounds : rounds;
   return { queue, batch, round, acks: batch.length === 0 ? none() : aboutMajority(draw, past, seat) };
 }
@@ -77,7 +72,7 @@ function roleOf(draw: Draw, { c }: Past): Role {
 
 /** The log and the snapshot. A long log is split into chunks, unless it is what a snapshot has left. */
 function stored(draw: Draw, past: Past, log: Log, commit: number): Pick<PullRaftState, 'log' | 'snapshot'> {
-  const base = draw.oneIn(3) ? 0 : upTo(draw, Math.min(commit, snapshotLimit(past, log)));
+  const base = draw.oneIn(4) ? 0 : upTo(draw, Math.min(commit, snapshotLimit(past, log)));
   const rest = base > 0 && draw.oneIn(3) ? log.slice(base) : spliced(none<Entry>(), 0, log.slice(base));
   return base === 0 ? { log: rest } : { log: rest, snapshot: snapshotOf(past, log, base) };
 }
@@ -115,7 +110,8 @@ export function memberOf(draw: Draw, past: Past, i: string, isRunning: boolean):
   const reported = leads && !draw.oneIn(5) ? reportedIndex({ ...seat, log }, term, lastPosition) : 0;
   const commit = reported > 0 && draw.oneIn(2) ? reported : upTo(draw, reported || log.length);
   const isWritable = leads && log.at(-1)?.term === term;
-  const syncSource = isWritable || others.length === 0 || draw.oneIn(8) ? undefined : draw.pick([...without([leader], [i]), ...others]);
+  const syncSource =
+    isWritable || others.length === 0 || draw.oneIn(8) ? undefined : draw.pick(leader !== i && draw.oneIn(2) ? [leader] : others);
   const isStanding = state === 'Candidate' || state === 'DryRunCandidate';
   const s: PullRaftState = {
     currentTerm,

@@ -20,8 +20,17 @@ export interface Past {
 /** The history has a place for each term of the model. The reigns take up to 12 terms, and candidates and messages take the rest. */
 const TERMS_NEEDED = 16;
 
-/** The lengths of the entries that all logs begin with. Long ones are rare, because the specification has whole logs. */
-const COMMON_LENGTHS: readonly number[] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 8, 8, 30, 62, 62, 132, 254];
+/** A learner may get a vote if it lacks at most this many committed entries. */
+export function allowedLag({ maxEntries = 0 }: PullRaftModelConfig): number {
+  return 64 * maxEntries;
+}
+
+/** The number of entries that all logs begin with. Long logs are rare, because the specification has the entries of a snapshot too. */
+function commonLength(draw: Draw, c: PullRaftModelConfig): number {
+  const mayLag = c.bounds.wanted !== undefined && allowedLag(c) < 2 ** 8;
+  if (mayLag && draw.oneIn(4)) return allowedLag(c) + 2;
+  return Math.max(0, draw.pick([0, 0, 0, 0, 4, 4, 4, 9, 9, 9, 9, 18, 31, 31, 63, 63, 63, 254]) - draw.below(3));
+}
 
 /** The k-th of many entries. They take no choices, so that a long log stays quick to shrink, but neighbours differ. */
 export function commandAt({ values }: PullRaftModelConfig, term: number, k: number): Entry {
@@ -30,15 +39,15 @@ export function commandAt({ values }: PullRaftModelConfig, term: number, k: numb
 }
 
 export function pastOf(draw: Draw, c: PullRaftModelConfig): Past {
-  const common = Math.max(0, draw.pick(COMMON_LENGTHS) - draw.below(3));
-  const after = (): number => {
-    const boundary = draw.pick([0, 10, 10, 100, 2 ** 8, 2 ** 10, 2 ** 10]);
-    return Math.max(0, Math.min(boundary, c.bounds.electable.length - TERMS_NEEDED) - draw.below(6));
-  };
+  const common = commonLength(draw, c);
+  const highest = c.bounds.electable.length - TERMS_NEEDED;
+  const after = (): number =>
+    Math.max(0, Math.min(highest, draw.pick([0, 10, 10, 100, 2 ** 8, highest, highest, highest])) - draw.below(5));
   const entry = (term: number): Entry => (draw.oneIn(6) ? { term } : { term, value: draw.pick(c.values) });
   const leaders = c.bounds.wanted === undefined ? c.voters : c.servers;
   const forks = reigns(draw, { leaders, after, entry });
-  const start = times(common, (k) => commandAt(c, forks[0]?.term ?? 1, k));
+  const first = forks[0]?.term ?? 1;
+  const start = times(common, (k) => commandAt(c, Math.max(1, first - Math.floor((common - k) / 3)), k));
   const all = forks.map((reign) => ({ ...reign, log: [...start, ...reign.log] }));
   const trunk = all.at(-1)?.log ?? [];
   const configs = c.bounds.wanted === undefined || draw.oneIn(6) ? [] : configsOf(draw, c, all);
@@ -103,10 +112,11 @@ export function positionIn(log: Log, index: number = log.length): Position {
 /** A position that is equal to p or just beside it, one whose term and index compare in opposite ways, or one from a related log. */
 export function positionNear(draw: Draw, past: Past, p: Position): Position {
   const { term, index } = p;
-  const kind = draw.below(6);
+  const kind = draw.below(7);
   if (kind === 0) return p;
   if (kind <= 2) return { term, index: Math.max(0, index + draw.pick([1, -1, 2, 10, -10])) };
   if (kind === 3) return { term: Math.max(0, term - 1), index: index + 1 + belowBoundary(draw) };
+  if (kind === 4) return { term: term + 1, index: upTo(draw, index) };
   const { log } = draw.pick(past.reigns.toReversed());
   return positionIn(log, upTo(draw, log.length));
 }

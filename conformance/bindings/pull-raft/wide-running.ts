@@ -2,13 +2,13 @@
  * The running members of a generated state. A running member takes some actions as soon as they are enabled, and running.ts requires that
  * after every event. So these members are at rest, and most are one message away from such an action.
  */
-import { compare, none } from '../../../src/core/index.ts';
+import { compare, mapOf, none } from '../../../src/core/index.ts';
 import { type Members, nextMembers, type PullEntriesRequest, type RunningMember } from '../../../src/pull-raft/index.ts';
 import type { Review } from '../../../src/pull-raft/sources.ts';
 import type { Draw } from '../../runner/index.ts';
 import { asNetwork, subset } from '../common/wide.ts';
 import { type Member, memberOf, nearMajority, reportedIndex } from './wide-members.ts';
-import { isMajority, membersNear, type Past, positionIn, positionNear, without } from './wide-past.ts';
+import { allowedLag, isMajority, membersNear, type Past, positionIn, positionNear, without } from './wide-past.ts';
 
 type Running = Member<RunningMember>;
 
@@ -57,24 +57,36 @@ function withCommits(member: Running): Running {
   return mayCommit && index > s.commitPoint.index ? changed(member, { commitPoint: positionIn(log, index) }) : member;
 }
 
-/** True if the primary has to wait for reports before its next step towards `wanted`. */
-function awaitsReports(member: Running, now: Members, wanted: Members): boolean {
-  const { s, log } = member;
-  const hasReached = (voters: readonly string[], index: number): boolean =>
-    reportedIndex({ ...member, voters }, s.currentTerm, s.lastPosition) >= index;
-  if (compare([now.voters, now.learners], [wanted.voters, wanted.learners]) === 0)
-    return !now.voters.includes(member.i) && now.voters.every((j) => !hasReached([j], log.length));
-  return ![now.voters, nextMembers(now, wanted).voters].every((voters) => hasReached(voters, s.commitPoint.index));
+/** True if a majority of these voters has reported this index. */
+function hasReached(member: Running, voters: readonly string[], index: number): boolean {
+  return reportedIndex({ ...member, voters }, member.s.currentTerm, member.s.lastPosition) >= index;
 }
 
-/** Begins a membership change, which waits for reports or for one more confirmation of the configuration. */
+/**
+ * Begins a membership change, which waits for reports or for one more confirmation of the configuration. The requested members come into
+ * force only when a majority of them has reached the commit point, and that majority stays.
+ */
 function withChange(draw: Draw, past: Past, member: Running): Running {
-  const { i, s, voters } = member;
-  const { config } = s;
-  if (config === undefined || s.commitPoint.term !== s.currentTerm || draw.oneIn(2)) return member;
-  const wanted = draw.oneIn(3) ? { voters, learners: config.learners } : membersNear(draw, past.c, config);
-  if (awaitsReports(member, config, wanted)) return changed(member, { wanted });
+  const { i, s, voters, log } = member;
+  const { config, commitPoint } = s;
+  if (config === undefined || commitPoint.term !== s.currentTerm || draw.oneIn(2)) return member;
+  const now: Members = { voters, learners: config.learners };
+  const wanted = draw.oneIn(3) ? now : membersNear(draw, past.c, now);
+  const isInForce = compare(wanted, now) === 0;
+  const isReported = [voters, nextMembers(now, wanted).voters].every((all) => hasReached(member, all, commitPoint.index));
+  if (isInForce && !isReported) return member;
+  const awaitsSuccessor = isInForce && !voters.includes(i) && voters.every((j) => !hasReached(member, [j], log.length));
+  if (awaitsSuccessor || !isReported) return changed(member, { wanted });
   return isMajority([i], voters) ? member : changed(member, { wanted, heldBy: nearMajority(draw, past, member, 1) });
+}
+
+/** In a long log, the members without a vote are just close enough to get one, or just too far behind. */
+function withLaggards(draw: Draw, { c }: Past, member: Running): Running {
+  const { i, s, voters } = member;
+  const limit = s.commitPoint.index - allowedLag(c);
+  if (limit < 2 || s.wanted !== undefined) return member;
+  const lagging = mapOf(without(c.servers, [i, ...voters]), () => ({ term: s.currentTerm, index: limit - draw.below(2) }));
+  return changed(member, { lastPosition: { ...s.lastPosition, ...lagging } });
 }
 
 export function runningMemberOf(draw: Draw, past: Past, i: string): Running {
@@ -90,5 +102,6 @@ export function runningMemberOf(draw: Draw, past: Past, i: string): Running {
   };
   const calm = withoutMajorities(draw, past, { ...member, s: running });
   if (!isPrimary) return calm;
-  return withCommits(withChange(draw, past, draw.oneIn(3) ? calm : withCommits(calm)));
+  const changing = withChange(draw, past, draw.oneIn(3) ? calm : withCommits(calm));
+  return withLaggards(draw, past, withCommits(changing));
 }

@@ -35,14 +35,16 @@ function configsOf(
   ];
 }
 
-/** A few records are enough, because the specification tests each of them alone. */
-function commitsOf(draw: Draw, all: readonly Reign<number>[], held: number): readonly reconfig.Commit[] {
-  const commits = times(draw.below(4), () => {
-    const { term, log } = draw.pick(all.slice(draw.oneIn(4) ? 0 : -1));
-    const index = Math.min(log.length, draw.oneIn(6) ? held + 1 : upTo(draw, held));
-    return log.slice(Math.max(0, index - 1), index).map((entry) => ({ term, index, entry }));
-  });
-  return asNetwork(commits.flat());
+/**
+ * The entries up to about the index that a majority holds, and sometimes an older term's commits. With arbiters only the last three are
+ * recorded, because the specification's cost doubles with each.
+ */
+function commitsOf(draw: Draw, c: Constants, all: readonly Reign<number>[], held: number): readonly reconfig.Commit[] {
+  const commitsIn = ({ term, log }: Reign<number>): readonly reconfig.Commit[] => {
+    const entries = log.slice(0, draw.pick([held, held, held, held + 1, held + 1, upTo(draw, held)]));
+    return entries.map((entry, k) => ({ term, index: k + 1, entry })).slice(c.arbiters === undefined ? 0 : -3);
+  };
+  return asNetwork([...all.slice(-2, -1).filter(() => draw.oneIn(2)), ...all.slice(-1).filter(() => !draw.oneIn(8))].flatMap(commitsIn));
 }
 
 /** Each of the last primary's quorum conditions is met by its own set of members, which is just a majority, or one less, or larger. */
@@ -54,7 +56,7 @@ export function replicaSetOf(draw: Draw, c: Constants): reconfig.ReplicaSet {
   const configs = configsOf(draw, c, last);
   const [current] = configs;
   const quorum = (): readonly string[] => {
-    const count = majorityOf(current.members) - 1 + draw.pick([0, 0, 0, 1, -1, servers.length]);
+    const count = majorityOf(current.members) - 1 + draw.pick([0, 0, 0, 0, 1, -1, servers.length]);
     return [
       leader,
       ...some(draw, without(current.members, [leader]), Math.max(0, count)),
@@ -63,14 +65,17 @@ export function replicaSetOf(draw: Draw, c: Constants): reconfig.ReplicaSet {
   };
   const inTerm = quorum();
   const withConfig = quorum();
-  const withLog = draw.oneIn(3) ? quorum() : draw.pick([inTerm, servers]);
+  const withLog = draw.oneIn(3) ? quorum() : inTerm;
   const held = upTo(draw, Math.min(trunk.length, c.maxIndex));
   const logOf = (i: string): readonly number[] => {
     if (i === leader) return trunk;
     if (arbiters.includes(i)) return none();
     if (withLog.includes(i)) return trunk.slice(0, held + draw.below(trunk.length - held + 1));
     const { log } = draw.pick(all);
-    return log.slice(0, upTo(draw, log === trunk ? held - 1 : log.length));
+    const prefix = log.slice(0, upTo(draw, log === trunk ? held - 1 : log.length));
+    // A deposed primary may have written many entries that nobody else has.
+    const lost = draw.oneIn(2) ? draw.pick([1, 10, 20, 70]) : 0;
+    return [...prefix, ...times(lost, () => Math.max(prefix.at(-1) ?? 1, term - 1))];
   };
   const members = mapOf(servers, (i): reconfig.Member => {
     const currentTerm = inTerm.includes(i) ? term : term + draw.pick([-1, -1, 1]);
@@ -78,5 +83,5 @@ export function replicaSetOf(draw: Draw, c: Constants): reconfig.ReplicaSet {
     const config = withConfig.includes(i) ? current : draw.pick(configs.slice(1));
     return { currentTerm, state: leads ? 'Primary' : 'Secondary', log: logOf(i), config };
   });
-  return { members, elections: none(), committed: commitsOf(draw, all, held) };
+  return { members, elections: none(), committed: commitsOf(draw, c, all, held) };
 }

@@ -1,6 +1,7 @@
 /** The generated states of the bindings that have messages. */
-import { compare, mapOf, none, type Observed, type System } from '../../../src/core/index.ts';
+import { assert, compare, mapOf, none, type Observed, type System } from '../../../src/core/index.ts';
 import type { PullRaftHistory, PullRaftMessage, PullRaftModelConfig, PullRaftState, RunningMember } from '../../../src/pull-raft/index.ts';
+import { Random } from '../../checker/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { asNetwork, times, withoutOld } from '../common/wide.ts';
 import type { Member } from './wide-members.ts';
@@ -16,6 +17,8 @@ export type MemberOf<S extends AnyMember> = (draw: Draw, past: Past, i: string) 
 
 /** Most of a state's cost is in the actions without a message, so it pays to give each member several. */
 const MESSAGES_PER_MEMBER = 8;
+
+const SEEDS = 2 ** 12;
 
 /** No action reads `elections` or `written`, so they start empty. A read that waits has been asked. */
 function historyOf({ c, committed, reigns }: Past, members: readonly Member[]): PullRaftHistory {
@@ -35,12 +38,37 @@ export function withoutOldMessages<S extends AnyMember>(state: State<S>, isOld: 
   return withoutOld(state, (m) => isOld(m) && waiting.every((query) => compare(query, m) !== 0));
 }
 
-export function stateOf<S extends AnyMember>(draw: Draw, c: PullRaftModelConfig, memberOf: MemberOf<S>): State<S> {
+function drawFrom(seed: number): Draw {
+  const random = Random.forRun(seed, 0);
+  const below = (n: number): number => (n < 2 ? 0 : random.below(n));
+  const pick = <T>(all: readonly T[]): T => {
+    // The items are wrapped, because `undefined` may be one of them.
+    const picked = random.pick(all.map((item) => ({ item })));
+    assert(picked !== undefined, 'pick needs at least one item');
+    return picked.item;
+  };
+  return { below, oneIn: (n) => below(n) === n - 1, pick };
+}
+
+/**
+ * One choice decides a member and its messages, and the choice 0 leaves it in its initial state. A difference needs only one member, so
+ * shrinking soon clears the others, and then has only the few choices of the past to try.
+ */
+export function stateOf<S extends AnyMember>(draw: Draw, c: PullRaftModelConfig, initial: State<S>, memberOf: MemberOf<S>): State<S> {
+  const seeds = mapOf(c.servers, () => draw.below(SEEDS));
   const past = pastOf(draw, c);
-  const members = c.servers.map((i) => memberOf(draw, past, i));
-  const count = members.length === 1 ? 0 : MESSAGES_PER_MEMBER;
-  const messages = members.flatMap((member) => times(count, () => messageTo(draw, past, member)));
-  const processes = Object.fromEntries(members.map(({ i, s }) => [i, s]));
-  const waiting = members.flatMap(({ s }) => s.waiting ?? []);
-  return { processes, network: asNetwork([...messages, ...waiting]), history: historyOf(past, members) };
+  const count = c.servers.length === 1 ? 0 : MESSAGES_PER_MEMBER;
+  const parts = Object.entries(seeds)
+    .filter(([, seed]) => seed > 0)
+    .map(([i, seed]) => {
+      const own = drawFrom(seed);
+      const member = memberOf(own, past, i);
+      return { member, messages: [...times(count, () => messageTo(own, past, member)), ...(member.s.waiting ?? [])] };
+    });
+  const members = parts.map(({ member }) => member);
+  return {
+    processes: { ...initial.processes, ...Object.fromEntries(members.map(({ i, s }) => [i, s])) },
+    network: asNetwork(parts.flatMap(({ messages }) => messages)),
+    history: historyOf(past, members),
+  };
 }

@@ -96,9 +96,9 @@ function wide<S extends AnyMember>(configOf: ConfigOf, member: MemberOf<S>, all:
   return {
     models: all,
     lose: withoutOldMessages,
-    states: ({ constant, drawn }) => {
+    states: ({ constant, code, drawn }) => {
       const c = configOf(constant);
-      return drawn((draw) => stateOf(draw, c, member));
+      return drawn((draw) => stateOf(draw, c, draw.pick(code.init()), member));
     },
   };
 }
@@ -189,7 +189,7 @@ export const pullRaftReconfigWide: Wide<reconfig.ReplicaSet, never> = {
   models: models(RECONFIG, ['BecomePrimary'], {
     servers: 7,
     depth: 80,
-    generated: 50,
+    generated: 80,
     constants: { InitMembers: setOf('s', 4), MaxIndex: 20 },
   }),
   states: ({ constant, drawn }) => drawn((draw) => replicaSetOf(draw, reconfigConfig(constant))),
