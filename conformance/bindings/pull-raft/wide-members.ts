@@ -52,7 +52,9 @@ function reportsTo(draw: Draw, past: Past, i: string, log: Log, term: number): P
 }
 
 function readingOf(draw: Draw, past: Past, seat: Seat, term: number): Reading {
-  const { reads, distinctRounds } = past.c;
+  const { distinctRounds } = past.c;
+  // A name is used only once, so one is left for a new read.
+  const reads = past.c.reads.toSpliced(1, 1);
   const batch = draw.oneIn(2) ? none<string>() : subset(draw, reads);
   const queue = draw.oneIn(4) ? none<string>() : subset(draw, without(reads, batch));
   const rounds = batch.length === 0 && draw.oneIn(2) ? 0 : belowBoundary(draw) + draw.below(4);

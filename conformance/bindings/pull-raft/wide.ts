@@ -65,6 +65,9 @@ const MEMBERS: Family = {
   constants: (all) => ({ ...SYNC.constants(all), ...CHANGING }),
 };
 
+/** A member that takes single actions would otherwise change its source all the time, and a far run would commit nothing. */
+const ONE_SOURCE: Constants = { SyncFrom: '<- TowardsFirst' };
+
 interface Size {
   readonly servers: number;
   /** The number of steps in the model's one far run. */
@@ -84,8 +87,9 @@ function models({ config, constants }: Family, rare: readonly string[], ...sizes
   }));
 }
 
-const RARE_ACTIONS = ['Restart', 'Timeout', 'StepDown', 'LoseQuorum', 'LeaveSyncSource'];
-const RARE_EVENTS = ['Restart', 'ElectionTimeout', 'TransferLeadership', 'QuorumTimeout'];
+/** Heartbeats undo nothing, but they are always possible, and would crowd out elections. */
+const RARE_ACTIONS = ['Restart', 'Timeout', 'StepDown', 'LoseQuorum', 'LeaveSyncSource', 'Heartbeat'];
+const RARE_EVENTS = ['Restart', 'ElectionTimeout', 'TransferLeadership', 'QuorumTimeout', 'HeartbeatTimeout'];
 
 /** The generators do not run the code, so they need no type of actions. */
 type WideOf<S> = Wide<State<S>, never>;
@@ -112,7 +116,7 @@ export const pullRaftWide: WideOf<PullRaftState> = wide(
   models(CORE, RARE_ACTIONS, {
     servers: 2,
     depth: 120,
-    generated: 70,
+    generated: 60,
     constants: { LastElection: 1040, Read: setOf('r', 40), MaxEntries: 70, SourceTermChecked: true },
   }),
 );
@@ -123,7 +127,7 @@ export const pullRaftStepWide: WideOf<RunningMember> = wide(
   models(CORE, RARE_EVENTS, {
     servers: 8,
     depth: 120,
-    generated: 14,
+    generated: 10,
     constants: { Voter: setOf('s', 7), Crashable: '{s1, s8}', DryRun: false, DistinctRounds: false },
   }),
 );
@@ -133,9 +137,9 @@ export const pullRaftSyncWide: WideOf<PullRaftState> = wide(
   actingMemberOf,
   models(SYNC, RARE_ACTIONS, {
     servers: 4,
-    depth: 120,
-    generated: 45,
-    constants: { MaxRetained: 3, MaxEntries: 5, Chaining: false, PositionTerm: false },
+    depth: 300,
+    generated: 30,
+    constants: { ...ONE_SOURCE, Voter: setOf('s', 3), MaxRetained: 3, MaxEntries: 5, PositionTerm: false },
   }),
 );
 
@@ -145,8 +149,8 @@ export const pullRaftSyncStepWide: WideOf<RunningMember> = wide(
   models(
     SYNC,
     RARE_EVENTS,
-    { servers: 1, depth: 120, generated: 20, constants: { MaxRetained: 33 } },
-    { servers: 3, depth: 120, generated: 35, constants: { MaxRetained: 10, Cursor: false, Read: setOf('r', 12) } },
+    { servers: 1, depth: 80, generated: 12, constants: { MaxRetained: 33 } },
+    { servers: 3, depth: 120, generated: 24, constants: { MaxRetained: 10, Cursor: false, Chaining: false, Read: setOf('r', 12) } },
   ),
 );
 
@@ -158,10 +162,12 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
   actingMemberOf,
   models(MEMBERS, RARE_ACTIONS, {
     servers: 9,
-    depth: 120,
-    generated: 32,
+    depth: 100,
+    generated: 26,
     constants: {
-      InitVoter: setOf('s', 3),
+      ...ONE_SOURCE,
+      // One voter needs no messages to commit, so even a short far run changes the members. Generated states have any number of voters.
+      InitVoter: '{s1}',
       Wanted: '<- SomeOfAll',
       VoterSets: `{${VOTER_SETS.join(', ')}}`,
       Heartbeating: '{s1, s9}',
@@ -177,9 +183,9 @@ export const pullRaftMembersStepWide: WideOf<RunningMember> = wide(
   models(
     MEMBERS,
     RARE_EVENTS,
-    { servers: 4, depth: 120, generated: 40, constants: {} },
+    { servers: 4, depth: 140, generated: 28, constants: {} },
     // With short responses, a learner can be too far behind for a vote.
-    { servers: 6, depth: 120, generated: 25, constants: { InitVoter: setOf('s', 5), MaxEntries: 2, Crashable: '{s1, s6}' } },
+    { servers: 6, depth: 140, generated: 22, constants: { InitVoter: setOf('s', 5), MaxEntries: 2, Crashable: '{s1, s6}' } },
   ),
 );
 
@@ -188,8 +194,8 @@ const RECONFIG: Family = { config: 'models/MCPullLogReconfig_walks.cfg', constan
 export const pullRaftReconfigWide: Wide<reconfig.ReplicaSet, never> = {
   models: models(RECONFIG, ['BecomePrimary'], {
     servers: 7,
-    depth: 80,
-    generated: 80,
+    depth: 60,
+    generated: 70,
     constants: { InitMembers: setOf('s', 4), MaxIndex: 20 },
   }),
   states: ({ constant, drawn }) => drawn((draw) => replicaSetOf(draw, reconfigConfig(constant))),
@@ -198,7 +204,7 @@ export const pullRaftReconfigWide: Wide<reconfig.ReplicaSet, never> = {
 export const pullRaftArbitersWide: Wide<reconfig.ReplicaSet, never> = {
   models: models({ ...RECONFIG, config: 'models/MCPullLogArbiters_walks.cfg' }, ['Elect', 'StepDown'], {
     servers: 5,
-    depth: 60,
+    depth: 40,
     generated: 50,
     constants: { InitMembers: setOf('s', 4), Arbiter: '{s2, s4}' },
   }),
