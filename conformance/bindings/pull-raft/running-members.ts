@@ -147,10 +147,15 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
   },
   /** A primary changes the voters only if a majority of the new voters has the committed entries, and commits nothing until they confirm. */
   WaitsForNewVoters: (c, handled) => {
-    const { a, state } = handled;
+    const { a, before, state, taken } = handled;
+    const changedAt = taken.findLastIndex(({ type }) => type === 'Reconfigure');
+    const commits = taken.flatMap(({ type }, n) => (type === 'AdvanceCommitPoint' ? [n] : []));
+    // The confirmation that allows a change of the learners may also allow a commit, which then comes first.
+    const keepsVoters = compare(goalOf(c, handled)?.voters, ConfigOf(c, before).voters) === 0;
+    if (!keepsVoters && commits.some((n) => n < changedAt)) return false;
     const isWaiting = state.wanted !== undefined && compare(state.wanted.voters, ConfigOf(c, state).voters) !== 0;
     const isUnconfirmed = state.state === 'Primary' && state.config !== undefined && !ConfigIsHeld(state);
-    if ((isWaiting || isUnconfirmed) && took(handled, 'AdvanceCommitPoint')) return false;
+    if ((isWaiting || isUnconfirmed) && commits.some((n) => n > changedAt)) return false;
     return !took(handled, 'Reconfigure') || state.state !== 'Primary' || LogIsHeld(c, a.i, state);
   },
   /** A primary has stamped its configuration with its term exactly if it knows of any change. */

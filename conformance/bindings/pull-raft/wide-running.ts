@@ -71,7 +71,8 @@ function withChange(draw: Draw, past: Past, member: Running): Running {
   const { config, commitPoint } = s;
   if (config === undefined || commitPoint.term !== s.currentTerm || draw.oneIn(2)) return member;
   const now: Members = { voters, learners: config.learners };
-  const wanted = draw.oneIn(3) ? now : membersNear(draw, past.c, now);
+  const otherLearners: Members = { voters, learners: subset(draw, without(past.c.servers, voters)) };
+  const wanted = draw.oneIn(2) ? draw.pick([now, now, otherLearners]) : membersNear(draw, past.c, now);
   const isInForce = compare(wanted, now) === 0;
   const isReported = [voters, nextMembers(now, wanted).voters].every((all) => hasReached(member, all, commitPoint.index));
   if (isInForce && !isReported) return member;
