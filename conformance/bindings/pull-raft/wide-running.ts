@@ -63,8 +63,8 @@ function hasReached(member: Running, voters: readonly string[], index: number): 
 }
 
 /**
- * Begins a membership change, which waits for reports or for one more confirmation of the configuration. The requested members come into
- * force only when a majority of them has reached the commit point, and that majority stays.
+ * Begins a membership change, which waits for reports or for one more confirmation of the configuration. The requested voters are in force
+ * only if a majority of them has reached the commit point, because neither a request nor a change is accepted without that.
  */
 function withChange(draw: Draw, past: Past, member: Running): Running {
   const { i, s, voters, log } = member;
@@ -75,7 +75,7 @@ function withChange(draw: Draw, past: Past, member: Running): Running {
   const wanted = draw.oneIn(2) ? draw.pick([now, now, otherLearners]) : membersNear(draw, past.c, now);
   const isInForce = compare(wanted, now) === 0;
   const isReported = [voters, nextMembers(now, wanted).voters].every((all) => hasReached(member, all, commitPoint.index));
-  if (isInForce && !isReported) return member;
+  if (compare(wanted.voters, voters) === 0 && !isReported) return member;
   const awaitsSuccessor = isInForce && !voters.includes(i) && voters.every((j) => !hasReached(member, [j], log.length));
   if (awaitsSuccessor || !isReported) return changed(member, { wanted });
   return isMajority([i], voters) ? member : changed(member, { wanted, heldBy: nearMajority(draw, past, member, 1) });
