@@ -33,11 +33,15 @@ export async function compareWide(
   try {
     result = await KeptProgram.ofValues(model).run((program) =>
       binding.open(async <S, A extends Tagged>(typed: Binding<S, A>) => {
-        const inspection = new Inspection<S, A>(model, typed.relation ?? 'identical', true, auditOf(program, task.audit, false));
+        const audit = auditOf(program, task.audit, false);
+        const inspection = new Inspection<S, A>(model, typed.relation ?? 'identical', true, isAudited ? audit : undefined);
+        // The inspection also checks the assumptions, in the first state.
         const onPair: OnPair<S, A> = (pair, path, around) => {
           if (isAudited || around.depth === 1) inspection.visit({ pair, path, ...around });
         };
-        return inspection.judged(await testWide(program, typed, options, onPair));
+        const found = await testWide(program, typed, options, onPair);
+        if (!isAudited) for (const { values } of found.divergence?.path ?? []) audit?.state(values);
+        return inspection.judged(found);
       }),
     );
   } catch (error) {
