@@ -49,10 +49,12 @@ function sorted<T>(items: readonly T[]): readonly T[] {
 /** No committed slot is a gap, because the specification takes the last such gap for the end of the snapshot. */
 function pastOf(scene: Scene, i: string, maxBal: Ballot, isBehind: boolean): Past {
   const { c, draw, decided, span } = scene;
-  const lag = isBehind ? draw.below(span + 1) : draw.pick([0, 0, 1, 2]);
+  const lag = isBehind ? upTo(draw, span + 1) : draw.pick([0, 0, 1, 2]);
   const commit = maxBal === 0 ? 0 : Math.max(0, decided.length - lag);
   const hasSnapshot = c.bounds.compacting !== undefined && (commit > 2 * span || !draw.oneIn(3));
-  const base = hasSnapshot ? Math.max(0, commit - draw.below(draw.oneIn(4) ? 2 : span + 1)) : 0;
+  // A snapshot hides the slots of its changes, so it often ends before those that have not taken effect.
+  const kept = draw.pick([draw.below(2), draw.below(span + 1), draw.below(span + 1), (c.alpha ?? 0) + draw.below(span)]);
+  const base = hasSnapshot ? Math.max(0, commit - kept) : 0;
   const [older, newer] = [ballotUpTo(scene, maxBal), ballotUpTo(scene, maxBal)];
   const turn = draw.below(commit - base + 1);
   return { i, maxBal, base, commit, votes: decided.slice(base, commit).map((val, n) => ({ bal: n < turn ? older : newer, val })) };
@@ -81,7 +83,7 @@ function withFields(replica: Replica, fields: Partial<MultiPaxosState>): Replica
 }
 
 function someReads({ draw, reads }: Scene): readonly string[] {
-  return draw.oneIn(5) ? subset(draw, reads) : sorted(times(draw.below(4), () => draw.pick(reads)));
+  return draw.oneIn(3) ? sorted(reads) : subset(draw, sorted(reads));
 }
 
 function readsNear({ draw }: Scene, reads: readonly string[], slots: readonly Slot[]): readonly WaitingRead[] {
@@ -103,10 +105,14 @@ function incomingOf(scene: Scene, { i, commit }: Past): Pick<MultiPaxosState, 'i
 }
 
 function follower(scene: Scene, i: string): Replica {
-  const { c, draw, ballots, span } = scene;
+  const { c, draw, ballots, decided, span } = scene;
   const { bal, owner } = draw.oneIn(24) ? { bal: 0, owner: i } : draw.pick(ballots);
   const past = pastOf(scene, i, bal, true);
-  const replica = withVotes(scene, past, votesAfter(scene, past.commit, upTo(draw, span), bal));
+  // A heartbeat commits these votes at once, and then meets a gap, an older vote or the end of the log.
+  const learnable = decided.slice(past.commit, past.commit + upTo(draw, decided.length - past.commit - 1));
+  const accepted = bal === 0 ? [] : learnable.map((val) => ({ bal, val }));
+  const others = votesAfter(scene, past.commit + accepted.length, draw.below(span + 1), Math.max(0, bal - draw.below(2)));
+  const replica = withVotes(scene, past, [...accepted, ...others]);
   // A replica drops these reads when it starts a ballot.
   const asking = c.followerReads === true && owner !== i ? someReads(scene) : [];
   return withFields(replica, { ...incomingOf(scene, past), ...(asking.length > 0 && { asking }) });
@@ -126,7 +132,7 @@ function candidate(scene: Scene, i: string, bal: Ballot): Replica {
 /** The replicas that have accepted each of the next slots. Most have a quorum, so that one more reply decides many at once. */
 function acksOf(scene: Scene, replica: Replica, count: number): MultiPaxosState['acks'] {
   const { draw } = scene;
-  const firstShort = draw.oneIn(2) ? 0 : draw.below(count + 1);
+  const firstShort = draw.oneIn(2) ? 0 : upTo(draw, count);
   return times(count, (n) => {
     const voters = votersAt(scene, replica, replica.state.commit + 1 + n);
     return nearQuorums(scene, replica.i, [voters], acceptSize(scene), n === firstShort || (n > firstShort && draw.oneIn(count)));
@@ -139,18 +145,20 @@ function readingOf(scene: Scene, replica: Replica): Reading {
   const { i, state, entries } = replica;
   const others = c.replicas.filter((j) => j !== i);
   const relayed = (q: WaitingRead): WaitingRead => (c.followerReads === true && draw.oneIn(2) ? { ...q, from: draw.pick(others) } : q);
-  const pending = (reads: readonly string[], slots: readonly Slot[]): readonly WaitingRead[] =>
-    sorted(readsNear(scene, reads, slots).map(relayed));
-  const batched = draw.oneIn(5) ? [] : someReads(scene);
+  const batched = draw.oneIn(3) ? [] : someReads(scene);
+  // At most one thing keeps the batch waiting: a confirmation, or the index of one read.
+  const obstacle = draw.pick(['none', 'confirmation', 'confirmation', 'index', 'index']);
+  const late = obstacle === 'index' ? upTo(draw, batched.length - 1) : -1;
+  const batch = batched.map((read, n) => ({ read, index: n === late ? state.commit + 1 + draw.below(2) : upTo(draw, state.commit) }));
   const queued = someReads(scene).filter((read) => !batched.includes(read));
   const electorates = electoratesAfter(scene, replica, state.commit);
   const current = c.alpha === undefined ? [] : draw.oneIn(2) ? others : subset(draw, others);
   const heard = subset(draw, current);
   return {
-    queue: pending(queued, [entries.length]),
-    batch: pending(batched, draw.oneIn(3) ? [state.commit, state.commit + 1] : [state.commit - 2]),
+    queue: sorted(readsNear(scene, queued, [entries.length]).map(relayed)),
+    batch: sorted(batch.map(relayed)),
     round: belowBoundary(draw) + Number(batched.length > 0),
-    acks: batched.length === 0 ? none() : nearQuorums(scene, i, electorates, acceptSize(scene), draw.oneIn(2)),
+    acks: batched.length === 0 ? none() : nearQuorums(scene, i, electorates, acceptSize(scene), obstacle === 'confirmation'),
     ...(current.length > 0 && { current }),
     ...(heard.length > 0 && { heard }),
   };
@@ -162,7 +170,7 @@ function leader(scene: Scene, i: string, bal: Ballot): Replica {
   const past = pastOf(scene, i, bal, draw.oneIn(3));
   const room = c.bounds.maxSlot - past.commit;
   const isRecovering = c.alpha !== undefined && bal > 1 && room > c.alpha && draw.oneIn(4);
-  const most = Math.min(room, c.alpha ?? room, isRecovering ? room : span);
+  const most = Math.min(room, c.alpha ?? room, isRecovering ? room : Math.max(span, draw.below(12)));
   // An operator's request needs a leader without open changes.
   const count = !isRecovering && draw.oneIn(4) ? 0 : upTo(draw, most);
   const proposals = times(count, (n) => ({ bal, val: decided[past.commit + n] ?? scene.entry() }));

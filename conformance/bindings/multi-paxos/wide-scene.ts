@@ -81,10 +81,12 @@ export function sceneOf(draw: Draw, c: MultiPaxosModelConfig): Scene {
   const span = draw.pick(SPANS.filter((n) => n < maxSlot));
   const isFar = maxSlot > FAR_SLOT + span && draw.oneIn(16);
   const length = Math.min(span + draw.below(span) - draw.below(3), maxSlot - 1, 80);
-  // Most logs start with a change, so that the voters vary. Some have no further change, and others have several within `alpha` slots.
   const changeOneIn = draw.pick([0, 0, 2 * span, span, 3]);
   const entry = (): Entry => (changeOneIn > 0 && draw.oneIn(changeOneIn) ? changeOf : commandOf)(draw, c);
-  const entries = times(Math.max(0, length), (n) => (n === 0 && draw.below(4) > 0 ? changeOf(draw, c) : entry()));
+  // Most logs start with a change, so that the voters vary. Many end with changes that have not taken effect yet.
+  const pending = times(draw.pick([0, 0, 1, 2, 4]), () => length - 1 - draw.below(Math.min(length, c.alpha ?? 0)));
+  const changes = draw.below(4) > 0 ? [0, ...pending] : pending;
+  const entries = times(Math.max(0, length), (n) => (changes.includes(n) ? changeOf(draw, c) : entry()));
   const decided = [...times(isFar ? FAR_SLOT - upTo(draw, span) : 0, () => NO_OP), ...entries];
   return { c, draw, ballots: ballotsOf(draw, c), decided, span, reads: c.reads.slice(draw.below(2)), entry };
 }
@@ -157,15 +159,15 @@ export function nearQuorums(
 ): readonly string[] {
   const outsiders = c.replicas.filter((j) => !electorates.some((voters) => voters.includes(j)));
   let names = insert(subset(draw, outsiders), i);
-  for (const voters of electorates) {
-    while (among(names, voters).length < Math.min(size(voters), voters.length))
-      names = insert(names, draw.pick(voters.filter((j) => !names.includes(j))));
-  }
-  if (!isShort) return names;
-  const voters = draw.pick(electorates);
-  const counted = among(names, voters);
-  const dropped = counted.filter((j) => j !== i).slice(0, counted.length + 1 - size(voters));
-  return names.filter((j) => !dropped.includes(j));
+  const fill = (voters: readonly string[], count: number, barred: readonly string[]): void => {
+    const free = voters.filter((j) => !names.includes(j) && !barred.includes(j));
+    while (free.length > 0 && among(names, voters).length < count) names = free.splice(draw.below(free.length), 1).reduce(insert, names);
+  };
+  // The other sets are filled from outside the short one, so that it is the only one without a quorum.
+  const short = isShort ? draw.pick(electorates) : none<string>();
+  fill(short, size(short) - 1, none());
+  for (const voters of electorates) fill(voters, size(voters), short);
+  return names;
 }
 
 /**

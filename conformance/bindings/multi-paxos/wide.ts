@@ -100,7 +100,7 @@ export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(extendedConfig, any
     name: 'wide_nine',
     config: SERVER,
     // With `CheckQuorum`, each replica would have an action for each of 512 sets.
-    constants: [...cluster(9, 7, 4), 'Alpha = 4', 'MaxEntries = 5', 'CheckQuorum = FALSE', 'ChunkSize = 2', 'MaxRetained = 11'],
+    constants: [...cluster(9, 7, 5), 'Alpha = 4', 'MaxEntries = 5', 'CheckQuorum = FALSE', 'ChunkSize = 2', 'MaxRetained = 11'],
     far: NO_RUNS,
     generated: 60,
   },

@@ -1,0 +1,42 @@
+/** The wide models find bugs that need more replicas, votes or senders than the small models have. */
+import { Stream } from 'fast-check';
+import { expect, test } from 'vitest';
+import { multiPaxosExtendedBinding } from '../../../../conformance/bindings/multi-paxos/extended.ts';
+import { multiPaxosExtendedWide as wide } from '../../../../conformance/bindings/multi-paxos/wide.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import * as code from '../../../../src/multi-paxos/index.ts';
+
+type Step = typeof code.protocol.step;
+const { step } = code.protocol;
+
+const reportsFourVotes: Step = (c, i, s, input) => {
+  const result = step(c, i, s, input);
+  return result && { ...result, send: result.send.map((m) => (m.type === '1b' ? { ...m, votes: m.votes.slice(0, 4) } : m)) };
+};
+
+const keepsTwoTransfers: Step = (c, i, s, input) => {
+  const result = step(c, i, s, input);
+  if (result === undefined || input.type !== 'ReceiveChunk') return result;
+  return { ...result, state: { ...result.state, incoming: result.state.incoming?.slice(0, 2) } };
+};
+
+const leadsWithThreePromises: Step = (c, i, s, input) => {
+  const isEnough = input.type === 'BecomeLeader' && code.Electorates(c, s).every((voters) => voters.length > 5) && s.promised.length > 2;
+  return step(c, i, isEnough ? { ...s, promised: c.replicas } : s, input);
+};
+
+/** Shrinking takes most of the time and has its own tests, so these states do not shrink. */
+const unshrunk: typeof wide = {
+  ...wide,
+  states: (tools) => Object.assign(wide.states(tools), { shrink: () => Stream.nil() }),
+};
+
+test.each([
+  { bug: 'a promise reports at most four votes', action: 'DoPhase1b', buggy: reportsFourVotes },
+  { bug: 'a replica keeps at most two partial snapshots', action: 'ReceiveChunk', buggy: keepsTwoTransfers },
+  { bug: 'three promises elect a leader among six or more voters', action: 'DoBecomeLeader', buggy: leadsWithThreePromises },
+])('the model wide_nine finds that $bug', async ({ action, buggy }) => {
+  const multiPaxosExtended = { ...code.multiPaxosExtended, protocol: { ...code.protocol, step: buggy } };
+  const binding = { ...multiPaxosExtendedBinding({ ...code, multiPaxosExtended }), wide: unshrunk };
+  await expect(expectLockstep(binding, { model: 'wide_nine' })).rejects.toThrow(`${action}(`);
+});
