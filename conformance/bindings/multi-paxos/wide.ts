@@ -74,6 +74,7 @@ const RARE_CHANGES = [...RARE_EVENTS, 'TransferLeadership', 'ChangeVoters', 'Rem
 const RARE_ACTIONS = ['Phase1a', 'Restart', 'LoseQuorum'];
 const RARE_EXTENDED = [...RARE_ACTIONS.map((type) => `Do${type}`), 'Lose'];
 
+/** A run of a large cluster commits next to nothing within its budget, so the runs are left to the smaller clusters. */
 const NO_RUNS = { count: 0, depth: 0 };
 
 const SERVER = 'models/MCMultiPaxosExtended_step_server.cfg';
@@ -90,8 +91,8 @@ export const multiPaxosExtendedStepWide: MultiPaxosWide = wideOf(extendedConfig,
     name: 'wide_options',
     config: SERVER,
     constants: [...cluster(4, 3, 4), 'AcceptQuorum = 2', 'FollowerReads = TRUE', 'ChunkSize = 3', 'MaxRetained = 4'],
-    far: { count: 1, depth: 120, rare: [...RARE_CHANGES, 'Lose'] },
-    generated: 45,
+    far: { count: 1, depth: 240, rare: [...RARE_CHANGES, 'Lose'] },
+    generated: 40,
   },
 ]);
 
@@ -102,14 +103,21 @@ export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(extendedConfig, any
     // With `CheckQuorum`, each replica would have an action for each of 512 sets.
     constants: [...cluster(9, 7, 5), 'Alpha = 4', 'MaxEntries = 5', 'CheckQuorum = FALSE', 'ChunkSize = 2', 'MaxRetained = 11'],
     far: NO_RUNS,
-    generated: 60,
+    generated: 55,
   },
   {
     name: 'wide_flexible',
     config: SERVER,
     constants: [...cluster(6, 6, 7), 'Alpha = 11', 'MaxEntries = 3', 'AcceptQuorum = 3', 'FollowerReads = TRUE', 'MaxRetained = 2'],
-    far: { count: 1, depth: 120, rare: RARE_EXTENDED },
-    generated: 45,
+    far: NO_RUNS,
+    generated: 40,
+  },
+  {
+    name: 'wide_runs',
+    config: SERVER,
+    constants: [...cluster(3, 3, 4), 'Input <- OneEach', 'FollowerReads = TRUE', 'ChunkSize = 2', 'MaxRetained = 1'],
+    far: { count: 1, depth: 200, rare: RARE_EXTENDED },
+    generated: 0,
   },
 ]);
 
@@ -143,7 +151,7 @@ export const snapshotsWide: MultiPaxosWide = wideOf(snapshotsConfig, anyState, M
     name: 'wide',
     config: SNAPSHOTS,
     constants: [...PAIR, 'MaxSlot = 80', 'MaxEntries = 16'],
-    far: { count: 1, depth: 60, rare: RARE_ACTIONS },
+    far: { count: 1, depth: 100, rare: RARE_ACTIONS },
     generated: 40,
   },
 ]);
@@ -159,8 +167,15 @@ export const multiPaxosWide: MultiPaxosWide = wideOf(multiPaxosConfig, anyState,
     name: 'wide',
     config: CORE,
     constants: [...replicas(8), 'MaxBallot = 6'],
-    far: { count: 1, depth: 40, rare: RARE_ACTIONS },
+    far: NO_RUNS,
     generated: 30,
+  },
+  {
+    name: 'wide_runs',
+    config: CORE,
+    constants: [...replicas(3), 'MaxBallot = 6'],
+    far: { count: 1, depth: 80, rare: RARE_ACTIONS },
+    generated: 0,
   },
 ]);
 
@@ -183,7 +198,7 @@ export const multiPaxosStepWide: MultiPaxosWide = {
       name: 'wide_flexible',
       config: CORE,
       constants: [...replicas(7), 'MaxBallot = 6', 'AcceptSize = 3', 'PrepareSize = 5'],
-      far: { count: 1, depth: 60, rare: RARE_EVENTS },
+      far: NO_RUNS,
       generated: 15,
     },
   ]),
