@@ -85,7 +85,7 @@ export const multiPaxosExtendedStepWide: MultiPaxosWide = wideOf(extendedConfig,
     config: SERVER,
     constants: [...cluster(5, 4, 4), 'Alpha = 32', 'MaxEntries = 16', 'FollowerReads = TRUE'],
     far: NO_RUNS,
-    generated: 45,
+    generated: 38,
   },
   {
     name: 'wide_options',
@@ -103,7 +103,7 @@ export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(extendedConfig, any
     // With `CheckQuorum`, each replica would have an action for each of 512 sets.
     constants: [...cluster(9, 7, 5), 'Alpha = 4', 'MaxEntries = 5', 'CheckQuorum = FALSE', 'ChunkSize = 2', 'MaxRetained = 11'],
     far: NO_RUNS,
-    generated: 55,
+    generated: 48,
   },
   {
     name: 'wide_flexible',
