@@ -66,7 +66,7 @@ export class SampledChanges {
 
   inCode(old: Trails, now: Trails): void {
     const bindings = [this.options.old.binding, this.options.now.binding];
-    const hasChoice = bindings.some((binding) => binding.relation === 'refines' || isLive(binding));
+    const hasChoice = this.hasChoice();
     const hasRaces = bindings.some((binding) => isLive(binding) && binding.live.hasRaces);
     const initialOf = ({ initial }: Trails): readonly number[] => initial.map((stop) => stop.state());
     this.compareStarts('code', initialOf(old), initialOf(now));
@@ -74,6 +74,11 @@ export class SampledChanges {
       this.options.goOn();
       this.compareSteps('code', { state: stop.state(), way }, before, after);
     }
+  }
+
+  /** Whether the code may take only some steps of its specification. */
+  private hasChoice(): boolean {
+    return [this.options.old, this.options.now].some(({ binding }) => binding.relation === 'refines' || isLive(binding));
   }
 
   /** A specification is a function of its variables, so the old one can be asked in the states of the new version. */
@@ -133,7 +138,7 @@ export class SampledChanges {
     const { old, labels } = this.options;
     const text = step?.label ?? 'Init';
     // The comparison of the versions tells better which side has changed.
-    if (this.all().some(({ action }) => action === actionOf(text))) return;
+    if (this.all(false).some(({ action }) => action === actionOf(text))) return;
     const identity = this.identityIn(old);
     const statesOf = (all: readonly (readonly number[])[]): readonly number[] => distinct(all.map((values) => identity({ values })));
     const states = path.map(identity);
@@ -161,14 +166,21 @@ export class SampledChanges {
     for (const step of differing) this.steps[side].add({ ...step, from }, false);
   }
 
-  all(): readonly ModelChange[] {
+  /** @param hasOldPassed whether the old code has passed its test too. Code without a choice has then changed like its specification. */
+  all(hasOldPassed: boolean): readonly ModelChange[] {
     const { shown, options } = this;
+    const isAlike = hasOldPassed && !this.hasChoice();
     const changesIn = (side: SideName): readonly ModelChange[] =>
       this.steps[side].all().map(({ nearest, ...change }) => {
         const { state = 0, way } = this.origins[nearest.from] ?? {};
         const example = shownExample(shown, options.labels, way?.() ?? { states: [state], labels: [] }, nearest);
         const where = way === undefined ? { state: stateLines(shown, state) } : {};
-        return { side, ...change, example: { ...example, ...where, isTested: true }, link: undefined };
+        return {
+          side: isAlike && side === 'specification' ? 'both' : side,
+          ...change,
+          example: { ...example, ...where, isTested: true },
+          link: undefined,
+        };
       });
     return [...this.starts, ...changesIn('code'), ...changesIn('specification')];
   }

@@ -227,7 +227,7 @@ class ModelTest {
     const { divergence, message } = earlier?.result ?? {};
     if (divergence !== undefined) changes.mended(divergence);
     return {
-      changes: changes.all(),
+      changes: changes.all(earlier?.result.verdict === 'identical'),
       digests: { before: earlier && this.digest(earlier), after: this.digest(own) },
       leftOut: leftOut ?? (message && `in the earlier version, ${message}`) ?? changes.leftOut ?? unreported(earlier, own),
     };

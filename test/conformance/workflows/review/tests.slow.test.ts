@@ -98,7 +98,7 @@ describe.each<[Kind, number]>([
 
   test('is a change if code and specification make it alike', async () => {
     const { out } = await review(tank(kind).commit().edit(inCode, inSpec));
-    expect(out).toMatch(/^Drain leads to different states, in (code and specification|the specification)/m);
+    expect(out).toMatch(/^Drain leads to different states, in code and specification/m);
     expect(out).toMatch(where);
     expect(out).toMatch(/^CHANGED 1 action changed \(Drain\)/m);
   });
