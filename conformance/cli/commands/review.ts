@@ -34,8 +34,8 @@ const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 /** This exceeds the size of every default model. */
 const MAX_STATES = 250_000;
 
-/** The limit for models lets two cores finish all the models of Raft, which is the largest of Lockstep's own protocols. */
-const SECONDS = 600;
+/** Two cores need about two minutes for all models of Raft, so this limit leaves room for a slower host. */
+const SECONDS = 300;
 const MUTANT_SECONDS = 30;
 
 export function registerReview(program: Command, host: Host): void {
