@@ -172,7 +172,7 @@ TraceOwnBallots(i) ==
     LET places == IF "Place" \in DOMAIN Header THEN {Header.Place[i]} ELSE {k - 1 : k \in {n \in DOMAIN Order : Order[n] = i}}
     IN  {b \in {NextAtPlace(Order, place, maxBal[i]) : place \in places} : TraceOwner(b) = i}
 
-\* The same as Put, Learned and CommittedBy, for logs of thousands of slots.
+\* Put, Learned and CommittedBy for logs of thousands of slots. The last assumes that i's committed slots agree with the history.
 TracePut(log, s, vote) ==
     IF s <= Len(log)
     THEN [log EXCEPT ![s] = vote]

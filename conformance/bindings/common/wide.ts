@@ -1,8 +1,6 @@
-/** What the wide models of all protocols share: names, numbers near boundaries, related logs, and the messages of a generated state. */
-import { compare, insert, type Model, type System, type Tagged } from '../../../src/core/index.ts';
-import { Random } from '../../checker/index.ts';
+/** What the wide models of all protocols share: names, numbers near boundaries, and related logs. */
+import { compare, insert, type System } from '../../../src/core/index.ts';
 import type { Draw } from '../../runner/index.ts';
-import { attempt, groupBy } from '../../support/index.ts';
 
 export function times<T>(count: number, make: (k: number) => T): readonly T[] {
   return Array.from({ length: count }, (_, k) => make(k));
@@ -90,67 +88,7 @@ export function standing<E>(draw: Draw, all: readonly Reign<E>[], i: string): St
   return { ...reign, log: log.slice(0, upTo(draw, log.length)), leads: false };
 }
 
-export interface Traffic<A> {
-  /** How many steps of each type add their messages, in each state and round. */
-  readonly perType: (type: string) => number;
-  /** The first round sends requests, and each later one delivers the messages of the round before. The default is 2. */
-  readonly rounds?: number;
-  /** Tells the types of actions apart. The default is their `type`. */
-  readonly typeOf?: (action: A) => string;
-}
-
-/**
- * Lets the code send the messages of a generated state. Every step starts from one of the given states, and only its messages are kept. So
- * the network has requests from related logs and the responses to them, and many guards are true or nearly true at once.
- * @param states the state to return, and then other states that have the same past, whose messages may be stale or premature
- */
-export function withTraffic<S extends System<unknown, object>, A extends Tagged>(
-  draw: Draw,
-  code: Model<S, A>,
-  states: readonly [S, ...S[]],
-  traffic: Traffic<A>,
-): S {
-  const { perType, rounds = 2, typeOf = ({ type }: A) => type } = traffic;
-  const sent = new Set(states[0].network);
-  for (const state of states) {
-    // One choice decides all steps, which keeps the list of choices short and quick to shrink.
-    const random = new Random(draw.below(2 ** 20));
-    let from = state;
-    let known = new Set<A>();
-    for (let round = 0; round < rounds; round++) {
-      const offered = [...code.actions(from)].filter((action) => !known.has(action));
-      const found = [...groupBy(offered, typeOf)].flatMap(([type, actions]) => sentBy(code, from, [...actions], perType(type), random));
-      known = new Set([...known, ...offered]);
-      from = { ...state, network: asNetwork(found.filter((m) => !sent.has(m))) };
-      for (const m of found) sent.add(m);
-    }
-  }
-  return { ...states[0], network: asNetwork([...sent]) };
-}
-
 /** A network is sorted, and has no message twice. */
 export function asNetwork<M>(messages: readonly M[]): readonly M[] {
   return messages.toSorted(compare).filter((m, k, all) => k === 0 || compare(all[k - 1], m) !== 0);
-}
-
-/** Most actions are disabled, so this many are tried for each step that is wanted. */
-const TRIES_PER_STEP = 8;
-
-function sentBy<S extends System<unknown, object>, A extends Tagged>(
-  code: Model<S, A>,
-  from: S,
-  actions: A[],
-  steps: number,
-  random: Random,
-): readonly object[] {
-  const sent: object[] = [];
-  for (let [tries, taken] = [0, 0]; tries < steps * TRIES_PER_STEP && taken < steps && actions.length > 0; tries++) {
-    const [action] = actions.splice(random.below(actions.length), 1);
-    // An exception in the code is left to the comparison.
-    const network = action && attempt(() => code.next(from, action))?.network;
-    if (network === undefined || network === from.network) continue;
-    taken += 1;
-    sent.push(...network.filter((m) => !from.network.includes(m)));
-  }
-  return sent;
 }

@@ -39,6 +39,8 @@ export class Comparer<S, A extends Tagged> {
   private comparisons = 0;
   /** Finds the steps that are like the first one that differed. Shrinking compares only those. */
   private suspects: ((state: S) => Focus<A>) | undefined;
+  /** Whether that difference may be seen only while the code still offers an action that it refuses. */
+  private mayBeRefusal = false;
 
   constructor(program: Program, binding: Binding<S, A>, onProgress: LockstepOptions['onProgress'], onPair: OnPair<S, A> | undefined) {
     this.onProgress = onProgress;
@@ -67,6 +69,7 @@ export class Comparer<S, A extends Tagged> {
     }
     if (!found.agrees) {
       this.suspects = this.likeMismatch();
+      this.mayBeRefusal = ['left-out', 'broken'].includes(comparison.mismatches[0]?.kind ?? '');
       return 'different';
     }
     const { pair } = found;
@@ -96,7 +99,7 @@ export class Comparer<S, A extends Tagged> {
 
   /** True if a state has a difference like the one that `test` has found. */
   differsIn(state: S): boolean {
-    this.renewCode();
+    if (this.mayBeRefusal) this.renewCode();
     const found = this.compare(() => this.sides.pair(state), this.suspects?.(state));
     return !(found instanceof TlaError || found.agrees);
   }

@@ -1,7 +1,7 @@
 /**
  * Tests a wide model. Each action is a function of a state, so the sides can be compared in any state, and not only in those that a search
- * reaches. Far runs come first, because their differences come with a run. The comparison is the same as in a search,
- * but it mostly covers only a part of a state's steps.
+ * reaches. Far runs come first, because their differences come with a run. The comparison is the same as in a search, but it mostly
+ * covers only a part of a state's steps.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Program, Random, usageError } from '../../checker/index.ts';
