@@ -32,6 +32,12 @@ import { rememberingModel } from '../system/model.ts';
 import { deepModels, runs } from './deep.ts';
 import { ACTIONS, type Variable } from './generated.ts';
 
+/** TLA+ lists the smallest sets first, but a user may list quorums in any order. So the code gets a list that starts in the middle. */
+function fromTheMiddle<T>(items: readonly T[]): readonly T[] {
+  const middle = Math.floor(items.length / 2);
+  return [...items.slice(middle), ...items.slice(0, middle)];
+}
+
 /**
  * Builds the configuration of the code from the constants of the specification, as a user would. Majorities come from the code's own
  * function, and `prepareQuorums` is left out unless it differs from `quorums`.
@@ -47,8 +53,8 @@ export function paxosConfig(constant: (name: string) => Plain, majoritiesOf: typ
     learners: asNames(constant('Learner')),
     values: asNames(constant('Value')),
     ballots: asNumbers(constant('Ballot')),
-    quorums: areMajorities ? majoritiesOf(acceptors) : quorums,
-    ...(compare(prepareQuorums, quorums) !== 0 && { prepareQuorums }),
+    quorums: areMajorities ? majoritiesOf(acceptors) : fromTheMiddle(quorums),
+    ...(compare(prepareQuorums, quorums) !== 0 && { prepareQuorums: fromTheMiddle(prepareQuorums) }),
     owner: Object.fromEntries([...asMap(constant('Owner'))].map(([b, p]) => [b, asName(p)])),
     input: Object.fromEntries([...asMap(constant('Input'))].map(([p, values]) => [p, asNames(values)])),
   };

@@ -32,3 +32,11 @@ test('finds that a proposer stores its ballot in two bytes', async () => {
   const short: Protocol['durable'] = (s) => durable(s.role === 'proposer' ? { ...s, bal: s.bal % 2 ** 16 } : s);
   await expect(check('wide_1', { durable: short })).rejects.toThrow(/RestartProposer/);
 });
+
+test('finds that the first quorum is taken for the smallest', async () => {
+  const hasty: Protocol['step'] = (c, self, s, input) => {
+    const quorums = c.quorums.filter((quorum) => quorum.length >= (c.quorums[0]?.length ?? 0));
+    return step({ ...c, quorums }, self, s, input);
+  };
+  await expect(check('wide_uneven', { step: hasty })).rejects.toThrow(/(Learn|Phase2a|ReceivePromise)/);
+});
