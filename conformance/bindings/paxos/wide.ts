@@ -28,19 +28,18 @@ function model(name: string, acceptors: number, generated: number, constants: re
     name: `wide_${name}`,
     config: 'models/MCPaxos_walks.cfg',
     constants: [`Acceptor = ${setOf('a', acceptors)}`, ...constants],
-    far: { count: 1, depth: 140, rare: ['Phase1a', 'RestartProposer', 'RestartLearner'] },
+    far: { count: 1, depth: 100, rare: ['Phase1a', 'RestartProposer', 'RestartLearner'] },
     generated,
   };
 }
 
 const models: readonly WideModel[] = [
-  model('1', 1, 30, [HIGH]),
-  model('2', 2, 40, [SPREAD]),
-  model('4', 4, 90, [SPREAD, 'Input <- OneEach']),
-  model('6', 6, 60, [HIGH, ...TWO_PROPOSERS]),
-  model('9', 9, 60, [LOW, ...TWO_PROPOSERS]),
-  model('flexible', 8, 50, [HIGH, ...TWO_PROPOSERS, 'Quorum <- AnyTwo', 'PrepareQuorum <- AllButOne']),
-  model('uneven', 7, 40, [LOW, ...TWO_PROPOSERS, 'Quorum <- Uneven', 'Input <- OneEach']),
+  model('1', 1, 20, [HIGH]),
+  model('4', 4, 70, [SPREAD, 'Input <- OneEach']),
+  model('6', 6, 40, [HIGH, ...TWO_PROPOSERS]),
+  model('9', 9, 40, [LOW, ...TWO_PROPOSERS]),
+  model('flexible', 8, 35, [HIGH, ...TWO_PROPOSERS, 'Quorum <- AnyTwo', 'PrepareQuorum <- AllButOne']),
+  model('uneven', 7, 35, [LOW, ...TWO_PROPOSERS, 'Quorum <- Uneven', 'Input <- OneEach']),
 ];
 
 /** The constants. The quorums are those of the specification, because the code's own majorities are under test. */

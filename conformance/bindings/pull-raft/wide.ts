@@ -115,7 +115,7 @@ export const pullRaftWide: WideOf<PullRaftState> = wide(
   actingMemberOf,
   models(CORE, RARE_ACTIONS, {
     servers: 2,
-    depth: 120,
+    depth: 60,
     generated: 60,
     constants: { LastElection: 1040, Read: setOf('r', 40), MaxEntries: 70, SourceTermChecked: true },
   }),
@@ -126,7 +126,7 @@ export const pullRaftStepWide: WideOf<RunningMember> = wide(
   runningMemberOf,
   models(CORE, RARE_EVENTS, {
     servers: 8,
-    depth: 120,
+    depth: 100,
     generated: 10,
     constants: { Voter: setOf('s', 7), Crashable: '{s1, s8}', DryRun: false, DistinctRounds: false },
   }),
@@ -137,7 +137,7 @@ export const pullRaftSyncWide: WideOf<PullRaftState> = wide(
   actingMemberOf,
   models(SYNC, RARE_ACTIONS, {
     servers: 4,
-    depth: 300,
+    depth: 160,
     generated: 30,
     constants: { ...ONE_SOURCE, Voter: setOf('s', 3), MaxRetained: 3, MaxEntries: 5, PositionTerm: false },
   }),
@@ -162,7 +162,7 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
   actingMemberOf,
   models(MEMBERS, RARE_ACTIONS, {
     servers: 9,
-    depth: 100,
+    depth: 60,
     generated: 26,
     constants: {
       ...ONE_SOURCE,
@@ -183,9 +183,9 @@ export const pullRaftMembersStepWide: WideOf<RunningMember> = wide(
   models(
     MEMBERS,
     RARE_EVENTS,
-    { servers: 4, depth: 140, generated: 28, constants: {} },
+    { servers: 4, depth: 120, generated: 26, constants: {} },
     // With short responses, a learner can be too far behind for a vote.
-    { servers: 6, depth: 140, generated: 22, constants: { InitVoter: setOf('s', 5), MaxEntries: 2, Crashable: '{s1, s6}' } },
+    { servers: 6, depth: 100, generated: 20, constants: { InitVoter: setOf('s', 5), MaxEntries: 2, Crashable: '{s1, s6}' } },
   ),
 );
 

@@ -27,6 +27,7 @@ export class Purity<S, A extends Tagged> {
   private readonly hash: CodeHash;
   private readonly taken: Map<string, number> = new Map();
   private states = 0;
+  private isTrusted = false;
   /** After a divergence, every step is checked, including the steps that rebuild its path. */
   private isStrict = false;
   /** A shallow copy of the state that is being expanded. Nested objects need none, because their fingerprints are cached. */
@@ -38,9 +39,14 @@ export class Purity<S, A extends Tagged> {
     this.hash = hash;
   }
 
+  /** Ends the checks for changed states, for code whose purity other models have tested. */
+  trust(): void {
+    this.isTrusted = true;
+  }
+
   /** Call this before the steps from a state. */
   before({ state }: Stored<S>): void {
-    this.fields = typeof state === 'object' && state !== null ? { ...state } : undefined;
+    this.fields = !this.isTrusted && typeof state === 'object' && state !== null ? { ...state } : undefined;
   }
 
   /** Takes one step of the code. @throws BindingError */

@@ -5,6 +5,7 @@
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { getOrCompute } from '../../support/index.ts';
+import { Recent } from '../compare/recent.ts';
 
 /** Equal actions share one `Move`. */
 export interface Move {
@@ -16,6 +17,9 @@ export interface Move {
   readonly numbers: readonly number[];
   readonly hasMessage: boolean;
 }
+
+/** Enough for the actions of two copies of the code, with nine servers. */
+const CACHED_ACTIONS = 1 << 15;
 
 /** Fields are read down to this depth, which reaches the body of a message in a wrapped action. */
 const DEPTH = 4;
@@ -67,7 +71,7 @@ export class Moves {
   /** Every name and every type that has occurred in an action. */
   readonly names: Set<string> = new Set();
   readonly types: Set<string> = new Set();
-  private readonly byObject: WeakMap<object, Move> = new WeakMap();
+  private readonly byObject: Recent<Move> = new Recent(CACHED_ACTIONS);
   private readonly byText: Map<string, Move> = new Map();
 
   of(action: Tagged): Move {

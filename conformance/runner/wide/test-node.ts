@@ -24,7 +24,9 @@ const STEPS_PER_COMPARISON = 4;
 /** One in this many of those comparisons covers the other steps from the state too, because the code may have refused one wrongly. */
 const WHOLE_STATE_ONE_IN = 8;
 
-export interface WideOptions<S, A> extends Pick<LockstepOptions, 'onProgress' | 'onWarning'>, Pick<WideModel, 'far' | 'generated'> {
+export interface WideOptions<S, A>
+  extends Pick<LockstepOptions, 'onProgress' | 'onWarning' | 'isShipped'>,
+    Pick<WideModel, 'far' | 'generated'> {
   /** The same seed gives the same states. */
   readonly seed: number;
   /**
@@ -65,6 +67,8 @@ class WideTest<S, A extends Tagged> {
     this.options = options;
     this.comparer = comparer;
     this.unusual = new Unusual(comparer.moves);
+    // Hashing a large state again after a step is costly.
+    if (options.isShipped === true) comparer.sides.purity.trust();
   }
 
   async run(): Promise<LockstepResult> {

@@ -26,9 +26,10 @@ export async function compareWide(
     last = p;
     watcher.progress(p, soFar);
   };
-  const options = { far: wide?.far, generated: wide?.generated, seed, onProgress, onWarning: watcher.warn };
+  const isShipped = catalogue.root === packageRoot();
+  const options = { far: wide?.far, generated: wide?.generated, seed, isShipped, onProgress, onWarning: watcher.warn };
   // The small models of Lockstep's own protocols are audited enough. A difference is always audited.
-  const isAudited = task.audit === 'all' || catalogue.root !== packageRoot();
+  const isAudited = task.audit === 'all' || !isShipped;
   let result: LockstepResult;
   try {
     result = await KeptProgram.ofValues(model).run((program) =>
