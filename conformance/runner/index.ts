@@ -75,6 +75,17 @@ export {
 export { atOnce, finished, type Waiting } from './compare/waiting.ts';
 export { type WalkOptions, walks, walksWaiting } from './compare/walk.ts';
 export {
+  type Draw,
+  FAR_RUNS,
+  type FarRuns,
+  generatedCount,
+  type StateArbitrary,
+  type StateTools,
+  type Wide,
+  type WideModel,
+  type WideSummary,
+} from './compare/wide.ts';
+export {
   auditText,
   claimsOf,
   claimText,
@@ -117,14 +128,3 @@ export { Specification, type SpecificationFiles } from './validate/specification
 export { type ExplainedEvent, Validator } from './validate/validator.ts';
 export type { Run } from './wide/far-run.ts';
 export { MEASURES } from './wide/reach.ts';
-export {
-  type Draw,
-  FAR_RUNS,
-  type FarRuns,
-  generatedCount,
-  type StateArbitrary,
-  type StateTools,
-  type Wide,
-  type WideModel,
-  type WideSummary,
-} from './wide/types.ts';

@@ -35,7 +35,7 @@ const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 const MAX_STATES = 250_000;
 
 /** Two cores need about two minutes for all models of Raft, so this limit leaves room for a slower host. */
-const SECONDS = 300;
+const SECONDS = 80;
 const MUTANT_SECONDS = 30;
 
 export function registerReview(program: Command, host: Host): void {
@@ -54,7 +54,7 @@ export function registerReview(program: Command, host: Host): void {
     .option('--workers <n>', 'number of models to explore in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .option(
       '--seconds <n>',
-      'time limit for the models, after both versions are loaded; the review lists the models that it skipped',
+      'time limit for the searches, and again for the wide models and for the walks; the review lists the models that it skipped',
       positiveInteger('--seconds'),
       SECONDS,
     )

@@ -4,10 +4,10 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/index.ts';
-import type { Wide } from '../wide/types.ts';
 import type { ActionOf } from './cast.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
 import type { Waiting } from './waiting.ts';
+import type { Wide } from './wide.ts';
 
 export type { Plain } from './tla.ts';
 

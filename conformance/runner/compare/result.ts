@@ -2,11 +2,11 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel, AuditSummary } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
-import type { WideSummary } from '../wide/types.ts';
 import type { UntakenChoice } from './choices.ts';
 import { type Label, STUTTER } from './labels.ts';
 import type { Sameness } from './reached.ts';
 import type { CodeSuccessor, Mismatch, Sides } from './sides.ts';
+import type { WideSummary } from './wide.ts';
 
 /** One state of a path. The values are ids in the model's heap. */
 export interface PathStep {

@@ -5,7 +5,7 @@ import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile } from '../../support/index-node.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
-import type { WideModel } from '../wide/types.ts';
+import type { WideModel } from '../compare/wide.ts';
 import { typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
 

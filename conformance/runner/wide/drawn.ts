@@ -5,7 +5,7 @@
 import { Arbitrary, type Random, Stream, Value } from 'fast-check';
 import { Random as Seeded } from '../../checker/index.ts';
 import { typedAs } from '../compare/cast.ts';
-import type { Draw } from './types.ts';
+import type { Draw } from '../compare/wide.ts';
 
 /** What fast-check keeps beside a value, to shrink it later. */
 interface Context {

@@ -8,8 +8,8 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
+import type { FarRuns, Wide } from '../compare/wide.ts';
 import { hasMoved, type Move, type Moves } from './moves.ts';
-import type { FarRuns, Wide } from './types.ts';
 
 /** A run has one more state than actions. It ends early if no action changes the state, or if the code throws. */
 export interface Run<S, A> {

@@ -2,8 +2,8 @@
 import { type FieldRule, FUNCTION, fieldMisfits } from '../adapters/binding.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { BindingError, type Misfit } from '../compare/misfit.ts';
+import type { WideModel } from '../compare/wide.ts';
 import { isObject } from './moves.ts';
-import type { WideModel } from './types.ts';
 
 const TEXT: FieldRule = ['a string', (x) => typeof x === 'string'];
 const TEXTS: FieldRule = ['an array of strings', (x) => Array.isArray(x) && x.every(TEXT[1])];

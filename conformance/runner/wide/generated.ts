@@ -3,7 +3,7 @@ import { type Arbitrary, check, PreconditionFailure, property } from 'fast-check
 import { usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
 import { typedAs } from '../compare/cast.ts';
-import type { StateArbitrary } from './types.ts';
+import type { StateArbitrary } from '../compare/wide.ts';
 
 export { drawn } from './drawn.ts';
 

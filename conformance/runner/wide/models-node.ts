@@ -4,12 +4,12 @@ import { makeModel } from '../../engines/index-node.ts';
 import { isLive } from '../adapters/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
+import { FAR_RUNS, type WideModel } from '../compare/wide.ts';
 import { type Catalogue, type Selected, selectModels } from '../project/catalogue.ts';
 import { loadSharedModel } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { validWideModels } from './fit-node.ts';
-import { FAR_RUNS, type WideModel } from './types.ts';
 
 export function wideModelsOf({ bindings }: Catalogue): readonly Selected[] {
   return bindings.flatMap((binding) =>

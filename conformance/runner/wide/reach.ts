@@ -1,7 +1,7 @@
 /** Measures the compared states, so that a verdict can say how far a test got. It looks at the specification's variables. */
 import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, type Model } from '../../checker/index.ts';
 import { functionEntries } from '../../traces/index.ts';
-import type { Largest, Reach } from './types.ts';
+import type { Largest, Reach } from '../compare/wide.ts';
 
 export const MEASURES = ['sequence', 'set', 'number'] as const;
 type Measure = (typeof MEASURES)[number];

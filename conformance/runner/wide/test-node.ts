@@ -13,10 +13,10 @@ import type { Focus } from '../compare/pair.ts';
 import type { Divergence, LockstepResult } from '../compare/result.ts';
 import type { Pair } from '../compare/sides.ts';
 import { constantReader } from '../compare/tla.ts';
+import { FAR_RUNS, generatedCount, type WideModel } from '../compare/wide.ts';
 import { Comparer } from './comparer.ts';
 import { FarRun, type Run } from './far-run.ts';
 import { RunShrinker } from './shrink-run.ts';
-import { FAR_RUNS, generatedCount, type WideModel } from './types.ts';
 import { Unusual } from './unusual.ts';
 
 /** One in this many steps of a far run is compared. Running and comparing then take similar time. */

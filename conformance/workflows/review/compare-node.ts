@@ -2,7 +2,7 @@
 
 import { usageError } from '../../checker/index.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../support/index-node.ts';
-import type { JobMessage, ModelJob, ModelReview } from './job.ts';
+import type { JobMessage, Method, ModelJob, ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
 import type { ReviewWatcher } from './request.ts';
 
@@ -17,8 +17,7 @@ export interface Compared {
  * is confirmed by running each version in threads of its own.
  */
 export async function compareModels({ looks, jobs, mayShareState }: Plan, size: number, watcher: ReviewWatcher): Promise<Compared> {
-  const schedule = new Schedule();
-  let models = await run([...looks, ...jobs], size, schedule, watcher);
+  let models = await run([...looks, ...jobs], size, watcher);
   const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
   for (const version of mayShareState ? (['after', 'before'] as const) : []) {
     if (models.some(({ refuted, changes }) => refuted + changes.length > 0)) break;
@@ -28,7 +27,7 @@ export async function compareModels({ looks, jobs, mayShareState }: Plan, size: 
     );
     const compares = { code: false, spec: false, checks: false };
     const single = again.map((job) => ({ ...job, before: job[version], after: job[version], compares }));
-    const results = await run(single, size, schedule, { ...watcher, onModel() {}, onDifference() {} });
+    const results = await run(single, size, { ...watcher, onModel() {}, onDifference() {} });
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
       if (alone === undefined) return model;
@@ -54,19 +53,20 @@ const AFTERWARDS = { searches: 2, states: 1000 };
 
 /** Decides how much time and how many states each job gets. */
 class Schedule {
-  /** The clock starts when the first thread has loaded the versions. */
-  private started: number | undefined;
+  /** Each method has its own clock, so that tests take no time from searches. It starts when a thread has loaded the versions for its first job. */
+  private readonly started: Map<Method, number> = new Map();
   private readonly refuted: Set<string> = new Set();
   /** The test that was the first to find a difference. It goes on until it has shrunk that. */
   private shrinking: ModelJob | undefined;
   private searches = 0;
 
-  start(): void {
-    this.started ??= Date.now();
+  start({ method }: ModelJob): void {
+    if (!this.started.has(method)) this.started.set(method, Date.now());
   }
 
-  deadline({ milliseconds }: ModelJob): number | undefined {
-    return this.started === undefined ? undefined : this.started + milliseconds;
+  deadline({ method, milliseconds }: ModelJob): number | undefined {
+    const started = this.started.get(method);
+    return started === undefined ? undefined : started + milliseconds;
   }
 
   /** The job with its limits, or undefined if it is no longer needed. */
@@ -108,8 +108,9 @@ const SILENCE_MS = 60_000;
 
 const NOT_NEEDED = 'the change is already refuted';
 
-async function run(jobs: readonly ModelJob[], size: number, schedule: Schedule, watcher: ReviewWatcher): Promise<readonly ModelReview[]> {
+async function run(jobs: readonly ModelJob[], size: number, watcher: ReviewWatcher): Promise<readonly ModelReview[]> {
   const pool = { size, interrupted: watcher.interrupted, module: new URL('./model-node.ts', import.meta.url), stopsItself: true };
+  const schedule = new Schedule();
   let heard = Date.now();
   const results = await runInPool(jobs, pool, async (worker: PoolWorker<ModelJob, JobMessage, ModelReview>, planned) => {
     const job = schedule.admit(planned);
@@ -119,7 +120,7 @@ async function run(jobs: readonly ModelJob[], size: number, schedule: Schedule, 
     heard = Date.now();
     const ending = await worker.run(job, {
       onMessage(message) {
-        schedule.start();
+        schedule.start(job);
         heard = Date.now();
         if (message !== 'differs') {
           reached = message;

@@ -11,7 +11,7 @@ import { isFile, readTextFile } from '../../support/index-node.ts';
 import { allModelsOf, type CheckChange, checksOf } from './checks-node.ts';
 import { CompiledModules } from './compiled-node.ts';
 import { changedArms, type Declaration, Declarations, functionsIn, type Module, type Name } from './declarations-node.ts';
-import type { ModelJob, ModelReview } from './job.ts';
+import type { Method, ModelJob, ModelReview } from './job.ts';
 import {
   type Apart,
   apartOf,
@@ -119,11 +119,11 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
   };
 }
 
-/** Wide models find the most bugs for their time, so they come first, and the bindings take turns. The other models follow, smallest first. */
+/** Wide models find the most bugs for their time, so they come first, and the bindings take turns. The searches and then the walks follow, smallest first. */
 function inOrder(jobs: readonly PlannedJob[]): readonly ModelJob[] {
-  const isWide = ({ method }: ModelJob): boolean => method === 'wide';
-  const turns = [...groupBy(jobs.filter(isWide), ({ binding }) => binding).values()].flatMap((own) => [...own.entries()]);
-  const others = jobs.filter((job) => !isWide(job)).sort((a, b) => a.expectedStates - b.expectedStates);
+  const of = (method: Method): readonly PlannedJob[] => jobs.filter((job) => job.method === method);
+  const turns = [...groupBy(of('wide'), ({ binding }) => binding).values()].flatMap((own) => [...own.entries()]);
+  const others = [of('search'), of('walks')].flatMap((some) => some.toSorted((a, b) => a.expectedStates - b.expectedStates));
   return [...turns.sort(([a], [b]) => a - b).map(([, job]) => job), ...others];
 }
 

@@ -3,7 +3,7 @@
  * constraints. Its states come from far runs, in which the code runs alone, and from the binding's generator.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import type { Plain } from '../compare/tla.ts';
+import type { Plain } from './tla.ts';
 
 /** The far runs of a wide model. */
 export interface FarRuns {
