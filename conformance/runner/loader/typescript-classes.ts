@@ -51,6 +51,11 @@ export function classesPlugin(options: TsConfigJson.CompilerOptions): Plugin {
   });
 }
 
+/** The plugin's code, which is part of the key of a cached module. List every function that the plugin calls. */
+export function pluginSource(): string {
+  return [classesPlugin, definesClassFields, checkDecorator, initializeInConstructor].join('\n');
+}
+
 function checkDecorator({ node, parent }: Path, isExperimental: boolean): void {
   // jiti adds decorators for metadata, which have no location.
   if (node.loc === undefined || (isExperimental && !parent.type.endsWith('Property'))) return;

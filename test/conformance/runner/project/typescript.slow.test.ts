@@ -118,3 +118,23 @@ test.each([
 ])('TypeScript that the loader cannot compile is reported with its file and line (%s)', async (_, files, text, message) => {
   await expect(load({ ...files, 'main.ts': "import './other.ts';", 'other.ts': text })).rejects.toThrow(message);
 });
+
+test("a second run does not load the compiler, but sees a change to the user's code or to an extended tsconfig.json", () => {
+  const runWith = (files: Readonly<Record<string, string>>): string => {
+    folder.write(files);
+    return spawnSync(process.execPath, [...LOCKSTEP, 'conform', './binding.ts'], { cwd: folder.path, encoding: 'utf8' }).stderr;
+  };
+  const project = {
+    'package.json': '{}',
+    'tsconfig.json': '{ "extends": "./base.json" }',
+    'base.json': '{ "compilerOptions": { "target": "ES2022" } }',
+    'box.ts': 'export class Box { a: number; b = 1; }',
+    'binding.ts': `import { Box } from './box';
+      const isCompiled = Object.keys(require.cache).some((file) => file.endsWith('babel.cjs'));
+      throw new Error((isCompiled ? 'compiled ' : 'cached ') + Object.keys(new Box()));`,
+  };
+  expect(runWith(project)).toContain('compiled a,b');
+  expect(runWith({})).toContain('cached a,b');
+  expect(runWith({ 'box.ts': 'export class Box { a: number; c = 1; }' })).toContain('compiled a,c');
+  expect(runWith({ 'base.json': '{ "compilerOptions": { "target": "ES2020" } }' })).toContain('compiled c');
+});
