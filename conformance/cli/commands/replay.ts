@@ -83,7 +83,7 @@ async function replay(host: Host, args: readonly string[], flags: ReplayFlags): 
       throw usageError(`${option} is for generating traces, but ${traces[0]} is named as a trace; leave out one of them`);
     return conform(host, binding, { ...common, traces });
   }
-  const argument = binding ?? defaultArgument(io, flags, 'replay');
+  const argument = binding ?? (await defaultArgument(io, flags, 'replay'));
   if (engine === 'apalache' && seed !== undefined) throw usageError('Apalache takes no seed; --trace-out DIR keeps its behaviours');
   const chosen = seed ?? anySeed();
   const repeating = seed === undefined && engine !== 'apalache' ? { ...host, argv: [...host.argv, '--seed', String(chosen)] } : host;

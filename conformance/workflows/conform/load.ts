@@ -2,16 +2,21 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
-import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { raftBinding } from '../../clusters/index.ts';
 import { requireParts, titleOf } from '../../runner/index.ts';
 import { bindingsIn, type Catalogue, importBindings, modelsOf, packageRoot, wideModelsOf } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 
+/** Lockstep's own protocols load on demand, because they are a quarter of the command's code and a user's binding needs none of it. */
+async function ownBindings(): Promise<Catalogue['bindings']> {
+  return (await import('./own-bindings.ts')).bindings;
+}
+
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
-export function isOwnModel(name: string | undefined): boolean {
-  const catalogue = { bindings, root: '' };
+export async function isOwnModel(name: string | undefined): Promise<boolean> {
+  if (name === undefined) return false;
+  const catalogue = { bindings: await ownBindings(), root: '' };
   return [...modelsOf(catalogue), ...wideModelsOf(catalogue)].some((model) => model.name === name);
 }
 
@@ -21,15 +26,16 @@ export function isBindingFile(argument: string): boolean {
 }
 
 /** Like `isBindingFile`, but also accepts a path without an extension, unless it names a part of a protocol, such as `storage/log-file`. */
-export function isBindingPath(argument: string): boolean {
-  return isBindingFile(argument) || (/[/\\]/.test(argument) && !bindings.some((b) => titleOf(b) === argument));
+export async function isBindingPath(argument: string): Promise<boolean> {
+  return isBindingFile(argument) || (/[/\\]/.test(argument) && !(await ownBindings()).some((b) => titleOf(b) === argument));
 }
 
 /** The bindings that an argument names: `all`, a protocol of this package or a part of one, or a file that exports bindings. */
 export async function catalogueFor(argument: string, cwd: string): Promise<Catalogue> {
+  if (await isBindingPath(argument)) return fileCatalogue(argument, cwd);
+  const bindings = await ownBindings();
   const part = bindings.filter((b) => b.part !== undefined && titleOf(b) === argument);
   if (part.length > 0) return { bindings: part, root: packageRoot() };
-  if (isBindingPath(argument)) return fileCatalogue(argument, cwd);
   const chosen = bindings.filter((b) => argument === 'all' || b.protocol === argument);
   if (chosen.length > 0) return { bindings: chosen, root: packageRoot() };
   throw usageError(
