@@ -33,6 +33,7 @@ export {
   unambiguous,
 } from './project/catalogue.ts';
 export { type ConfigModel, type Counts, configModel, type Expected, expectedResult } from './project/config-model.ts';
+export { bindingsAmong, bindingsBelow, type FoundBinding, repositoryFiles } from './project/find-bindings.ts';
 export { BINDING_FILES, bindingFileIn, isInLockstep, isUserProject, packageRoot, typedPath } from './project/folder.ts';
 export { modelsBelow } from './project/folder-models.ts';
 export { loadInputs, modelInputs, readsData } from './project/inputs.ts';

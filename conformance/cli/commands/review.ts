@@ -4,13 +4,14 @@ import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import { known } from '../../bindings/index.ts';
 import { protocolNames } from '../../explorer/index.ts';
-import { hostedExplorer } from '../../runner/index-node.ts';
+import { bindingsBelow, hostedExplorer, isInLockstep } from '../../runner/index-node.ts';
 import { counted, duration, stopwatch } from '../../support/index.ts';
 import { shellLine, writeWhole } from '../../support/index-node.ts';
-import { type Review, type ReviewVerdict, type ReviewWatcher, runReview, verdictOf } from '../../workflows/index.ts';
+import { defaultEntryIn, type Review, type ReviewVerdict, type ReviewWatcher, runReview, verdictOf } from '../../workflows/index.ts';
 import { pageStyle } from '../print/layout.ts';
 import { type SteadyLine, steadyLine } from '../print/progress.ts';
 import { KINDS, reviewDocument, reviewMarkdown, reviewReport, reviewText } from '../print/review.ts';
+import { forEachBinding } from '../shared/each-binding.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
@@ -48,7 +49,10 @@ export function registerReview(program: Command, host: Host): void {
       '[change]',
       'BASE or BASE..HEAD; reviews the changes in HEAD since it diverged from BASE (default BASE: the main branch; default HEAD: the working tree)',
     )
-    .option('--binding <file>', 'the file with the bindings (default: binding.ts, .mts, .js, .mjs or .json in the current folder)')
+    .option(
+      '--binding <file>',
+      'the file with the bindings (default: binding.ts, .mts, .js, .mjs or .json in the current folder, or else every file of bindings below it)',
+    )
     .option('--model <name>', 'run only this model, such as small or raft/small (default: the models that conform runs by default)')
     .option('--max-states <n>', 'explore at most this many states in a model', positiveInteger('--max-states'), MAX_STATES)
     .option('--workers <n>', 'number of models to explore in parallel (default: one per CPU core)', positiveInteger('--workers'))
@@ -81,7 +85,20 @@ export function registerReview(program: Command, host: Host): void {
     )
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(async (change: string | undefined, flags: ReviewFlags) => host.exit(await review(host, change, flags)));
+    .action(async (change: string | undefined, flags: ReviewFlags) => {
+      const files = flags.binding === undefined ? projectFiles(host.io) : [];
+      const each = (one: Host, binding: string): Promise<number> => review(one, change, { ...flags, binding });
+      host.exit(await (files.length === 0 ? review(host, change, flags) : forEachBinding(host, files, ['--binding'], each)));
+    });
+}
+
+/** Searches the project, unless the folder has a file with a default name. */
+function projectFiles(io: Io): readonly string[] {
+  if (defaultEntryIn(io.cwd) !== undefined || isInLockstep(io.cwd)) return [];
+  const { bindings, leftOut } = bindingsBelow(io.cwd);
+  const kits = bindings.filter(({ isKit }) => isKit).map(({ file }) => `${file} is left out, because only conform runs the Raft kit.`);
+  for (const note of [...leftOut, ...kits]) io.err(`Warning: ${note}\n`);
+  return bindings.filter(({ isKit }) => !isKit).map(({ file }) => file);
 }
 
 const CODES: Readonly<Record<ReviewVerdict, number>> = {

@@ -53,7 +53,7 @@ const TLC_SYNTAX =
   /^[ \t]*(?:\\\*|\(\*|(?:SPECIFICATION|INIT|NEXT|CONSTANTS?|INVARIANTS?|PROPERTY|PROPERTIES|CHECK_DEADLOCK|[Ss]pecification|[Ii]nvariants?)\b(?![ \t]*[=:]))/m;
 
 /** Hidden folders, installed packages and Apalache's output. */
-const NOT_SEARCHED = /^(?:\.|(?:node_modules|site-packages|_apalache-out)$)/;
+export const NOT_SEARCHED: RegExp = /^(?:\.|(?:node_modules|site-packages|_apalache-out)$)/;
 
 /** Also returns the configurations that a manifest lists, so that a missing one is reported. */
 function configsBelow(cwd: string, root: string): { readonly configs: ReadonlySet<string>; readonly unreadable: readonly Unusable[] } {

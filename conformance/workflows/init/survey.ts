@@ -3,15 +3,9 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
-import { modelsBelow } from '../../runner/index-node.ts';
-import { git, isFolder, isRegularFile, packageOf, readTextFile } from '../../support/index-node.ts';
+import { bindingsAmong, type FoundBinding, modelsBelow, repositoryFiles } from '../../runner/index-node.ts';
+import { git, isFolder, packageOf, readTextFile } from '../../support/index-node.ts';
 import { OWN, pathOf, wantedBy } from './project.ts';
-
-export interface FoundBinding {
-  readonly file: string;
-  readonly isKit: boolean;
-  readonly needsGo: boolean;
-}
 
 /** A folder whose dependencies include Lockstep. */
 export interface Installation {
@@ -43,13 +37,8 @@ export function survey(folder: string): Survey {
   if (!isFolder(folder, '.')) throw usageError(`There is no folder ${folder}`);
   const root = orUndefined(() => git(folder, ['rev-parse', '--show-toplevel']).trim());
   if (root === undefined) throw usageError(`${folder} is not in a git repository. Run git init there first`);
-  // Ignored files do not reach the runner.
-  const list = (cwd: string): readonly string[] =>
-    [...new Set(git(cwd, ['ls-files', '-z', '--full-name', '--cached', '--others', '--exclude-standard']).split('\0'))]
-      .filter((file) => !file.split('/').includes('node_modules') && isRegularFile(join(root, file)))
-      .sort();
-  const all = new Set(list(root));
-  const files = resolve(folder) === resolve(root) ? all : new Set(list(folder));
+  const all = new Set(repositoryFiles(root));
+  const files = resolve(folder) === resolve(root) ? all : new Set(repositoryFiles(folder, root));
   const notes: string[] = [];
 
   const { models, unusable } = modelsBelow(root, '.');
@@ -58,7 +47,8 @@ export function survey(folder: string): Survey {
   for (const { config, error } of broken) notes.push(`${config} will fail the check: ${error.message}`);
   if (configs.length === 0) notes.push('No specification is checked, because none has a .cfg file.');
 
-  const bindings = [...files].flatMap((file) => bindingIn(root, file, notes) ?? []);
+  const { bindings, leftOut } = bindingsAmong(root, [...files]);
+  notes.push(...leftOut.map((note) => `${note} Add a step that runs your tests.`));
   const manifests = [...all].filter((file) => basename(file) === 'package.json' && readTextFile(join(root, file)).includes(OWN));
   const used = new Set([...configs, ...bindings.map(({ file }) => file)].flatMap(foldersAbove));
   const packages = manifests.map(dirname).filter((one) => used.has(one) && wantedBy(join(root, one), OWN) !== undefined);
@@ -73,20 +63,6 @@ export function survey(folder: string): Survey {
 /** For `a/b/c.ts`, these are `a/b`, `a` and `.`. */
 function foldersAbove(path: string): readonly string[] {
   return path === '.' ? [] : [dirname(path), ...foldersAbove(dirname(path))];
-}
-
-function bindingIn(root: string, file: string, notes: string[]): FoundBinding | undefined {
-  const isJson = /binding[^/]*\.json$/i.test(file);
-  if (!isJson && !/(?<!\.d)\.[cm]?[jt]s$/.test(file)) return undefined;
-  const text = readTextFile(join(root, file));
-  const makes = (names: string): boolean => text.includes(`${OWN}/`) && new RegExp(`\\b(${names})Binding\\s*[<(]`).test(text);
-  if (isJson ? !/"command"\s*:/.test(text) : !makes('any|live|raft|trace')) return undefined;
-  if (isJson ? /"spec"\s*:\s*null/.test(text) : !makes('any|live|raft'))
-    notes.push(`${file} is left out, because it only replays traces. Add a step that runs your tests.`);
-  else if (!isJson && (/\.(test|spec)\.\w+$/.test(file) || !/\bexports?\b/.test(text)))
-    notes.push(`${file} is left out, because it is a test or does not export its binding. Add a step that runs your tests.`);
-  else return { file, isKit: isJson ? /"kit"\s*:/.test(text) : makes('raft'), needsGo: /"command"\s*:\s*\[\s*"go"/.test(text) };
-  return undefined;
 }
 
 function installationOf(root: string, project: string, files: ReadonlySet<string>, notes: string[]): Installation {

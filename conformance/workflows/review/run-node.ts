@@ -129,11 +129,13 @@ function placeIn(repository: Repository, { checks, entry, loaded, snapshot }: Re
   return { file: repository.fromHere(inRepository(found.config) ?? entry) };
 }
 
-const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];
+export function defaultEntryIn(cwd: string): string | undefined {
+  return ['conformance/bindings/index.ts', ...BINDING_FILES].find((name) => existsSync(join(cwd, name)));
+}
 
 /** The module that exports the bindings, relative to the root of the repository. @throws TlaError `usage` */
 function entryOf(repository: Repository, cwd: string, given: string | undefined): string {
-  const found = given ?? BINDINGS.find((name) => existsSync(join(cwd, name)));
+  const found = given ?? defaultEntryIn(cwd);
   if (found === undefined || !existsSync(join(cwd, found)))
     throw usageError(
       `${given === undefined ? `There is no ${BINDING_FILES.join(', ')} here` : `There is no file ${given}`}: name the module that exports bindings with --binding`,

@@ -1,0 +1,71 @@
+/** Plain `conform` and `review` run the bindings that `init --ci` finds. */
+import { spawnSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { git } from '../../../conformance/support/index-node.ts';
+import { Project } from '../../docs/project.ts';
+import { Folder, spec } from './support.ts';
+
+let project: Project;
+beforeEach(() => {
+  project = new Project();
+  project.install();
+  add('a/dial.mjs');
+});
+afterEach(() => project.remove());
+
+/** Any size but 3 is a bug. */
+function add(file: string, size = 3): void {
+  new Folder(join(project.path, file, '..')).write(spec('Dial', "Init == x = 0\nTurn == x' = (x + 1) % 3\nNext == Turn"));
+  project.write({
+    [file]: `import { liveBinding } from 'lockstep-consensus/live';
+export const dial = liveBinding({ spec: 'Dial.tla', create: () => ({ x: 0 }), act(s) { s.x = (s.x + 1) % ${size}; }, read: (s) => s });`,
+  });
+}
+
+function lockstep(...args: readonly string[]) {
+  return spawnSync(process.execPath, ['node_modules/lockstep-consensus/bin/lockstep.mjs', ...args], {
+    cwd: project.path,
+    encoding: 'utf8',
+  });
+}
+
+test('conform finds the only binding, and names what it leaves out', () => {
+  add('b/dial.test.mjs', 4);
+  const { status, stdout, stderr } = lockstep('conform', '--json');
+  expect(stderr).toMatch(/dial\.test\.mjs is left out.*\nFound \.\/a\/dial\.mjs/);
+  expect([status, JSON.parse(stdout).verdict]).toEqual([0, 'identical']);
+});
+
+test('conform runs every file, and a later pass hides no failure', () => {
+  add('b/dial.mjs', 4);
+  add('c/dial.mjs');
+  add('d/dial.mjs');
+  rmSync(join(project.path, 'c/Dial.tla'));
+  const { status, stdout } = lockstep('conform', '--reporter', 'junit=out.xml');
+  expect(stdout.match(/(?<=dial\.mjs: exit code )\d+/g)).toEqual(['0', '20', '1', '0']);
+  expect(status).toBe(20);
+  expect(project.read('out.xml')).toMatch(/<failure.*<error/s);
+  expect(lockstep('conform', '--json')).toMatchObject({ status: 1, stderr: expect.stringContaining('conform ./d/dial.mjs --json') });
+});
+
+test('conform searches neither beside a default file, nor in a folder that is no project', () => {
+  add('b/dial.mjs', 4);
+  add('binding.mjs');
+  expect(lockstep('conform').status).toBe(0);
+  for (const file of ['binding.mjs', 'package.json']) rmSync(join(project.path, file));
+  expect(lockstep('conform').status).toBe(1);
+});
+
+test('review runs every file that git does not ignore', () => {
+  add('b/dial.mjs');
+  add('built/dial.mjs');
+  project.write({ '.gitignore': 'node_modules\nbuilt\n' });
+  for (const line of ['init -b main', 'add .', '-c user.name=a -c user.email=a@example.com commit -m first'])
+    git(project.path, line.split(' '));
+  add('b/dial.mjs', 2);
+  const { status, stdout } = lockstep('review', 'HEAD', '--exit-code', '--mutant-seconds', '0');
+  expect(stdout).toMatch(/\n\.\/a\/dial\.mjs: exit code 0\n\.\/b\/dial\.mjs: exit code 20\n$/);
+  expect(status).toBe(20);
+});
