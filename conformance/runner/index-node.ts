@@ -19,7 +19,7 @@ export { importBindings } from './loader/import-bindings.ts';
 export { importFile } from './loader/import-file.ts';
 export { type Resolve, resolverFor } from './loader/resolve.ts';
 export { definesClassFields, readTsconfig } from './loader/tsconfig.ts';
-export { withPlaces } from './project/binding-errors.ts';
+export { callersOf, withPlaces } from './project/binding-errors.ts';
 export {
   bindingsIn,
   type Catalogue,

@@ -49,6 +49,7 @@ export interface Kit {
   readonly sizes: readonly number[];
   readonly schedules: readonly Schedule[];
   readonly isChild: boolean;
+  readonly command?: readonly string[];
   start(root: string): Nodes;
 }
 
@@ -87,6 +88,7 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
     sizes: options.nodes ?? SIZES,
     schedules: (options.schedules ?? []).map(parseSchedule),
     isChild,
+    ...(isChild && { command: options.command }),
     start: (root) =>
       isChild
         ? childNodes(new ChildDriver(options.command, { constants: { peers: [] }, actions: [], root, timeout }))

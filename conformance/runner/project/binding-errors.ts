@@ -11,7 +11,7 @@ import { packageRoot, typedPath } from './folder.ts';
 /** Adds source locations to a `BindingError`, if its file can be found. Other errors are returned unchanged. */
 export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): unknown {
   if (!(error instanceof BindingError)) return error;
-  const place = placeOf(binding.madeAt);
+  const [place] = callersOf(binding);
   if (place === undefined) return error;
   const text = readTextFile(place.file);
   const start = text.split('\n', place.line - 1).join('\n').length;
@@ -20,18 +20,20 @@ export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): un
 }
 
 /** Matches the source files of this package that create bindings. Built files are recognised by their folder instead. */
-const BINDING_FACTORIES = /conformance[\\/](runner[\\/](compare|adapters)[\\/]binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
+const BINDING_FACTORIES =
+  /conformance[\\/]((runner[\\/](compare|adapters)|clusters[\\/]raft-kit)[\\/](trace-)?binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
 
-/** The first stack frame outside this package. */
-function placeOf(stack: string | undefined): { readonly file: string; readonly line: number } | undefined {
-  for (const frame of stack?.split('\n') ?? []) {
-    const [, path, line] = /(?:at |\()((?:file:\/\/)?(?:\/|[A-Za-z]:[\\/])[^()]*):(\d+):\d+\)?$/.exec(frame.trim()) ?? [];
-    if (path === undefined) continue;
+/** Matches `at PATH:1:2` and `at name (PATH:1:2)`. The path may contain spaces and parentheses. */
+const FRAME = /^\s*at (?:async )?(?:.*? \()??((?:file:\/\/|\/|\\\\|[A-Za-z]:[\\/]).*):(\d+):\d+\)?$/;
+
+/** The calls outside this package that led to a binding's creation, innermost first. */
+export function callersOf({ madeAt = '' }: AnyBinding): readonly { readonly file: string; readonly line: number }[] {
+  const built = join(packageRoot(), 'dist');
+  return madeAt.split('\n').flatMap((frame) => {
+    const [, path = '', line] = FRAME.exec(frame) ?? [];
     const file = path.startsWith('file:') ? fileURLToPath(path) : path;
-    if (BINDING_FACTORIES.test(file) || file.startsWith(join(packageRoot(), 'dist'))) continue;
-    return existsSync(file) ? { file, line: Number(line) } : undefined;
-  }
-  return undefined;
+    return BINDING_FACTORIES.test(file) || file.startsWith(built) || !existsSync(file) ? [] : [{ file, line: Number(line) }];
+  });
 }
 
 /** Finds the offset of a path of names, such as `actions`, `Add`. It stops at the first missing name, because a table may be defined elsewhere. */

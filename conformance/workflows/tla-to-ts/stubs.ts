@@ -85,7 +85,7 @@ import { test } from 'vitest';
 import { ${binding} } from '../binding.ts';
 
 test('the code matches ${learned.module} in every reachable state', async () => {
-  await expectLockstep(${binding}, { root: \`\${import.meta.dirname}/..\` });
+  await expectLockstep(${binding});
 }, 60_000);
 `;
 }

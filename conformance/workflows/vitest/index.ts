@@ -31,7 +31,7 @@ export { expectRefusal, expectReplay, type Refusal, type ReplayOptions, replayTe
 export interface ExpectOptions {
   /** The name of one model. By default, the default models and the wide models are checked. */
   readonly model?: string;
-  /** The folder that the binding's paths are relative to. The default is the folder where the tests run. */
+  /** The folder that the binding's paths are relative to. The default is the folder of the binding's file, unless the paths fit the working directory. */
   readonly root?: string;
   /**
    * The required coverage. `actions` (the default) requires that every action is taken. `guards` also requires that every guard of the
@@ -128,5 +128,5 @@ function problemText(report: ConformReport): string | undefined {
 function explained(error: TlaError, { root }: ExpectOptions): string {
   const text = error.render();
   if (root !== undefined || !/cannot be read: there is no such file/.test(text)) return text;
-  return `${text}\nA binding names its files relative to the folder where the tests run; { root: FOLDER } names another one.`;
+  return `${text}\nA binding names its files relative to the file that creates it; { root: FOLDER } names another folder.`;
 }

@@ -1,18 +1,18 @@
 /** Replay as assertions and as tests. Nothing here imports a test runner, so it also works in a plain script. */
 
-import { existsSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
 import { findTraces, type LeftOut, readTraceFile, readTraces, type TraceInFile } from '../../engines/index-node.ts';
-import { type AnyBinding, anyBinding, type Binding, type Guard, requireParts } from '../../runner/index.ts';
-import { type Catalogue, colorsFor, packageRoot, Session } from '../../runner/index-node.ts';
+import { type AnyBinding, anyBinding, type Binding, type Guard, requireParts, typedAs } from '../../runner/index.ts';
+import { type Catalogue, colorsFor, Session } from '../../runner/index-node.ts';
 import { once } from '../../support/index.ts';
 import { claim } from '../conform/claim.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
 import { byModel, detailsOf, type ModelReport, overallVerdict } from '../conform/model-report.ts';
+import { rootOf } from './root.ts';
 
 /** A binding, or the name of one of Lockstep's protocols, such as `raft`. */
 type Subject<S, A extends Tagged, V extends string> = AnyBinding | Binding<S, A, V> | string;
@@ -25,7 +25,7 @@ export interface ReplayOptions {
   readonly model?: string;
   /** The `.cfg` file that the traces were made with. */
   readonly config?: string | URL;
-  /** The folder that the binding's paths are relative to. The default is the folder where the tests run. */
+  /** The folder that the binding's paths are relative to. The default is the folder of the binding's file, unless the paths fit the working directory. */
   readonly root?: string;
 }
 
@@ -121,6 +121,18 @@ function refusalOf(report: ModelReport): Refusal {
 /** The `test` function of vitest or of `node:test`. */
 type Test = (name: string, options: { timeout?: number; skip?: boolean }, body: () => Promise<void>) => unknown;
 
+/** The `test` function of Jest. It has no call signature here, so that a function literal still gets its parameter types from `Test`. */
+interface JestTest {
+  readonly failing: unknown;
+  readonly skip: (name: string, body: () => Promise<void>, timeout?: number) => unknown;
+}
+
+/** Jest takes the timeout after the body, and has no options. */
+function withOptions(test: Test | JestTest): Test {
+  if (!('failing' in test)) return test;
+  return (name, { timeout, skip }, body) => (skip === true ? test.skip : typedAs<JestTest['skip']>(test))(name, body, timeout);
+}
+
 /** The first test also loads the models, which takes longer than vitest's default of 5 seconds on a busy machine. */
 const TIMEOUT = 120_000;
 
@@ -129,14 +141,14 @@ const TIMEOUT = 120_000;
  * fails. Other files of a folder are listed as skipped tests.
  */
 export function replayTests<S, A extends Tagged, V extends string>(
-  test: Test,
+  test: Test | JestTest,
   binding: Subject<S, A, V>,
   paths: Paths,
   options: ReplayOptions = {},
 ): void {
   const replayer = once(() => replayerFor(binding, options));
   const define = (name: string, body: () => Promise<void>, skip = false): unknown =>
-    test(name, { timeout: TIMEOUT, skip }, () => plainErrors(body));
+    withOptions(test)(name, { timeout: TIMEOUT, skip }, () => plainErrors(body));
   /** An error in reading a file becomes a failing test, so that the other tests still run. */
   const reading = (name: string, read: () => void): void => {
     try {
@@ -185,15 +197,14 @@ async function replayerFor<S, A extends Tagged, V extends string>(
   };
 }
 
-/** The paths in Lockstep's own bindings are relative to the package, wherever the tests run. */
 export function catalogueOf<S, A extends Tagged, V extends string>(
   binding: AnyBinding | Binding<S, A, V>,
   root: string | undefined,
 ): Catalogue {
   const given = 'open' in binding ? binding : anyBinding(binding);
   given.open(requireParts);
-  const isOwn = !existsSync(given.spec) && existsSync(join(packageRoot(), given.spec));
-  return { bindings: [given], root: root ?? (isOwn ? packageRoot() : process.cwd()) };
+  // An unwrapped binding has no record of its file, and the stack trace above is the test's.
+  return { bindings: [given], root: root ?? rootOf(given === binding ? given : { ...given, madeAt: undefined }) };
 }
 
 function pathOf(path: string | URL): string {

@@ -1,0 +1,65 @@
+/** A binding's paths start at its file, unless they fit the working directory. */
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { raftBinding } from '../../../../conformance/clusters/index.ts';
+import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
+import type { AnyBinding } from '../../../../conformance/runner/index.ts';
+import { counter } from '../../../../conformance/workflows/init/templates/counter/binding.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { catalogueOf } from '../../../../conformance/workflows/vitest/replay.ts';
+import { Folder } from '../../cli/support.ts';
+
+const HOME = 'my (new) model';
+const command = ['node', 'adapter.js'];
+const lamp = liveBinding({ spec: 'Lamp.tla', command });
+let folder: Folder;
+const at = (...path: readonly string[]): string => join(folder.path, ...path);
+
+beforeEach(() => {
+  folder = new Folder();
+  folder.write({ [`${HOME}/binding.ts`]: '', [`${HOME}/Lamp.tla`]: '', [`${HOME}/adapter.js`]: '', 'helpers/make.ts': '' });
+  vi.spyOn(process, 'cwd').mockReturnValue(folder.path);
+  vi.spyOn(process, 'emitWarning').mockReturnValue();
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  folder.remove();
+});
+
+/** The root of a binding that a helper has made. */
+function rootOf(binding: AnyBinding, frame = 'PATH:1:2', root?: string): string {
+  const file = at(HOME, 'binding.ts');
+  const caller = frame.replace(/PATH|URL/, (kind) => (kind === 'URL' ? pathToFileURL(file).href : file));
+  return catalogueOf({ ...binding, madeAt: `Error: here\n    at make (${at('helpers/make.ts')}:1:2)\n    at ${caller}` }, root).root;
+}
+
+test('a binding in another folder needs no root', async () => {
+  await expect(expectLockstep(counter)).resolves.toMatchObject({ states: 11 });
+});
+
+test.each(['PATH:1:2', 'async URL:1:2', 'Object.<anonymous> (PATH:1:2)', 'async load (URL?v=1:1:2)'])('the frame %s is read', (frame) => {
+  expect(rootOf(lamp, frame)).toBe(at(HOME));
+  expect(process.emitWarning).not.toHaveBeenCalled();
+});
+
+test('a specification in the working directory is still the one that is checked, with a warning', () => {
+  folder.write({ 'Lamp.tla': '' });
+  expect(rootOf(lamp)).toBe(folder.path);
+  expect(process.emitWarning).toHaveBeenCalledWith(expect.stringContaining(join(HOME, 'Lamp.tla')), 'Lockstep');
+});
+
+test('with a specification beside both the helper and its caller, only root decides', () => {
+  folder.write({ 'helpers/Lamp.tla': '' });
+  expect(() => rootOf(lamp)).toThrow('ambiguous');
+  expect(rootOf(lamp, undefined, 'helpers')).toBe('helpers');
+});
+
+const makers: readonly ((options: { command: string[] }) => AnyBinding)[] = [raftBinding, traceBinding];
+
+test.each(makers)('without a specification, the command decides (%#)', (make) => {
+  expect(rootOf(make({ command }))).toBe(at(HOME));
+  expect(rootOf(make({ command: ['cargo', 'run'] }))).toBe(folder.path);
+  folder.write({ 'adapter.js': '' });
+  expect(rootOf(make({ command }))).toBe(folder.path);
+});
