@@ -154,6 +154,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   'Check my code': [
     ['docs/from-code.md'],
     ['docs/bindings.md'],
+    ['docs/test-runners.md'],
     ['docs/four-checks.md'],
     ['docs/raft-kit.md'],
     ['docs/pure-bindings.md'],

@@ -3,7 +3,7 @@ import { deserialize, serialize } from 'node:v8';
 import { Random, TlaError } from '../../checker/index.ts';
 import { type Failure, type Fields, requireFields, toJson, typedAs, type Waiting } from '../../runner/index.ts';
 import { Clock, Tracker, Work } from '../../runner/index-node.ts';
-import { messageOf } from '../../support/index.ts';
+import { isAnyError, isAnyPromise, messageOf } from '../../support/index.ts';
 import type { RaftAdapter, RaftWorld } from './adapter.ts';
 import { diskOf } from './disk.ts';
 import { type Answer, answerOf, type Feature, HOOKS, type Input, type Nodes, type Output } from './nodes.ts';
@@ -41,8 +41,8 @@ function hasDueTimer<N>({ clock }: Life<N>): boolean {
 }
 
 function looksLikeBug(error: unknown): error is Error {
-  const isOfLanguage = [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => error instanceof kind);
-  return isOfLanguage || error instanceof TlaError || (error instanceof Error && error.name === 'AssertionError');
+  const isOfLanguage = [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => isAnyError(error, kind));
+  return isOfLanguage || error instanceof TlaError || (isAnyError(error) && error.name === 'AssertionError');
 }
 
 export class InProcessNodes<N, M> implements Nodes {
@@ -174,7 +174,7 @@ export class InProcessNodes<N, M> implements Nodes {
     for (const next of life.overlapping.splice(0)) {
       // A handler may wait for later messages, so its promise is not awaited.
       const result = this.tracker.run(work, () => this.handle(life, next));
-      if (result instanceof Promise)
+      if (isAnyPromise(result))
         result.catch((error: unknown) => {
           work.failure ??= { error };
         });
@@ -194,7 +194,7 @@ export class InProcessNodes<N, M> implements Nodes {
       // An object may be a promise of another library.
       return typeof result === 'object' ? Promise.resolve(result).then(onResult, onError) : onResult(result);
     } catch (error) {
-      if (error instanceof TypeError || error instanceof ReferenceError || error instanceof TlaError) throw error;
+      if (isAnyError(error, TypeError) || error instanceof ReferenceError || error instanceof TlaError) throw error;
       return onError(error);
     }
   }
@@ -282,8 +282,8 @@ export class InProcessNodes<N, M> implements Nodes {
   /** Calls a function that must return without the help of timers or other nodes. */
   private *finish<T>(work: Work, what: string, code: () => T | Promise<T>): Waiting<T> {
     const made = this.tracker.run(work, code);
-    let result = made instanceof Promise ? undefined : { value: made };
-    if (made instanceof Promise) {
+    let result = isAnyPromise(made) ? undefined : { value: made };
+    if (isAnyPromise(made)) {
       made.then(
         (value) => {
           result = { value };

@@ -1,6 +1,6 @@
 /** Explains a broken rule. */
 import { inspect } from 'node:util';
-import { alignColumns, counted, oneLine, truncate } from '../../support/index.ts';
+import { alignColumns, counted, isAnyError, oneLine, truncate } from '../../support/index.ts';
 import { isRead } from './clients.ts';
 import type { Cluster, Event } from './cluster.ts';
 import { definitionOf } from './judge.ts';
@@ -133,6 +133,6 @@ function failureText({ failure }: Cluster): string {
 
 /** A message, followed by the top of an error's stack. */
 export function errorText(message: string, error: unknown): string {
-  const frames = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : [];
+  const frames = isAnyError(error) ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : [];
   return [...message.split('\n'), ...frames.slice(0, 4)].map(oneLine).join('\n  ');
 }

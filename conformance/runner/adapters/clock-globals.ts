@@ -2,10 +2,11 @@
  * Replaces Node's timers, clocks and `Math.random` for the code that runs under a virtual clock. All other code in the thread, such as
  * the runner and the test framework, still reaches the originals.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
+import { nodeGlobal } from '../../support/index-node.ts';
 import { typedAs } from '../compare/cast.ts';
 import { type Clock, Timer } from './clock.ts';
 
@@ -67,6 +68,22 @@ function replaceGlobals(): void {
   });
   replace(Math, 'random', (clock) => clock.random.below(2 ** 30) / 2 ** 30);
   syncBuiltinESMExports();
+  if (nodeGlobal() !== globalThis) refuseRealTimers();
+}
+
+/** Jest ignores `syncBuiltinESMExports`. A timer from a named import would never fire there, and so hide a bug that the command finds. */
+function refuseRealTimers(): void {
+  const hook = createHook({
+    init(_, type) {
+      if (type !== 'Timeout' || current.getStore() === undefined) return;
+      const error = new Error(
+        "A real timer has started despite the virtual clock. This test runner's sandbox keeps named imports from node:timers, so use the global timers, or run `lockstep conform`",
+      );
+      // An error that is thrown here would end the process.
+      void Promise.reject(error);
+    },
+  }).enable();
+  restorers.push(() => hook.disable());
 }
 
 function replace(owner: object, name: string, fake: (clock: Clock, ...args: never[]) => unknown, traps?: ProxyHandler<() => void>): void {

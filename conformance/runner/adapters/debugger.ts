@@ -1,5 +1,6 @@
 /** Reads `#private` fields and the variables of closures through V8's debugger, which is the only way to see them from outside. */
 import { type Runtime, Session } from 'node:inspector';
+import { nodeGlobal } from '../../support/index-node.ts';
 
 /** Tests the source of an object's class, and of the classes above it. */
 function classTest(pattern: RegExp): (x: object) => boolean {
@@ -35,12 +36,12 @@ function connect(): NonNullable<typeof debug> {
   const session = new Session();
   session.connect();
   let id: string | undefined;
-  Object.defineProperty(globalThis, BOX, { value: box, configurable: true });
+  Object.defineProperty(nodeGlobal(), BOX, { value: box, configurable: true });
   // A session of the same thread answers at once.
   session.post('Runtime.evaluate', { expression: `globalThis.${BOX}` }, (error, answer) => {
     id = error === null ? answer.result.objectId : undefined;
   });
-  Reflect.deleteProperty(globalThis, BOX);
+  Reflect.deleteProperty(nodeGlobal(), BOX);
   return { session, box: id };
 }
 

@@ -6,6 +6,7 @@ import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook, execution
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
+import { nodeGlobal } from '../../support/index-node.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
 import type { Clock } from './clock.ts';
 import { releaseGlobals, withClock } from './clock-globals.ts';
@@ -92,13 +93,13 @@ export class Tracker {
     const work = this.current.getStore();
     if (work !== undefined) work.failure ??= { error };
     // Without this listener, Node would throw the error.
-    else if (process.listenerCount('unhandledRejection') === 1) throw error;
+    else if (nodeGlobal().process.listenerCount('unhandledRejection') === 1) throw error;
   };
 
   private readonly onException = (error: unknown): void => {
     const work = this.current.getStore();
     if (work === undefined) {
-      if (process.listenerCount('uncaughtException') === 1) throw error;
+      if (nodeGlobal().process.listenerCount('uncaughtException') === 1) throw error;
     } else if (work === this.running && work.hasTasks) work.failure ??= { error };
     else
       this.stray ??= new TlaError('config', `The code threw an error after its action had ended: ${messageOf(error)}. ${adviceFor(work)}`);
@@ -117,8 +118,8 @@ export class Tracker {
       // Node opens these streams on their first use, which must not count as work of the code.
       void [process.stdout, process.stderr];
       this.hook.enable();
-      process.on('uncaughtException', this.onException);
-      process.on('unhandledRejection', this.onRejection);
+      nodeGlobal().process.on('uncaughtException', this.onException);
+      nodeGlobal().process.on('unhandledRejection', this.onRejection);
     }
     this.running = work;
     const { clock } = work;
@@ -179,8 +180,8 @@ export class Tracker {
     releaseGlobals(this);
     this.hook.disable();
     this.current.disable();
-    process.off('uncaughtException', this.onException);
-    process.off('unhandledRejection', this.onRejection);
+    nodeGlobal().process.off('uncaughtException', this.onException);
+    nodeGlobal().process.off('unhandledRejection', this.onRejection);
   }
 }
 

@@ -1,5 +1,6 @@
 /** Converts the values of JavaScript code to JSON. The result is a copy, so later steps of the system cannot change it. */
 import { TlaError } from '../../checker/index.ts';
+import { isAnyMap, isAnyPromise } from '../../support/index.ts';
 import { exactInteger } from '../../traces/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { type Action, type Fields, isFields, isList, type Json } from './contract.ts';
@@ -30,13 +31,13 @@ function objectToJson(x: object, where: string, depth: number): Json {
   if (depth > MAX_DEPTH) throw new TlaError('config', `${where} contains itself`);
   const part = (item: unknown): Json => toJson(item, where, depth);
   if (Array.isArray(x)) return Array.from(x, part);
-  if (x instanceof Map) {
+  if (isAnyMap(x)) {
     const entries = Array.from(x, ([key, value]): [Json, Json] => [part(key), part(value)]);
     const fields = entries.some(([key]) => typeof key === 'object') ? {} : Object.fromEntries(entries);
     // As fields, the keys 1 and '1' would be one.
     return Object.keys(fields).length < entries.length ? entries : fields;
   }
-  if (x instanceof Promise) throw new TlaError('config', `${where} contains a promise; await it first`);
+  if (isAnyPromise(x)) throw new TlaError('config', `${where} contains a promise; await it first`);
   if ('toJSON' in x && typeof x.toJSON === 'function') return part(x.toJSON());
   if (isIterable(x)) return Array.from(x, part);
   return Object.fromEntries(Object.entries(x).map(([name, value]) => [name, part(value)]));

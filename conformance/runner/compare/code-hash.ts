@@ -6,7 +6,7 @@
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import { usageError } from '../../checker/index.ts';
-import { getOrCompute } from '../../support/index.ts';
+import { getOrCompute, isAnyMap, isAnySet, isPrototypeFor } from '../../support/index.ts';
 import { hasJson } from './cast.ts';
 import { Recent } from './recent.ts';
 
@@ -235,10 +235,10 @@ export class CodeHash {
         if (x[i] === undefined && !(i in x)) this.form(path.item(i), KIND.missing, KIND.missing, sign);
       }
       // Listing the keys of every array would be slow, so further properties are left to the sample of copies.
-      isOpaque = prototype !== Array.prototype;
-    } else if (x instanceof Map || x instanceof Set) {
-      this.entries(path, x instanceof Map ? KIND.map : KIND.set, [...x], sign);
-      isOpaque = (prototype !== Map.prototype && prototype !== Set.prototype) || hasMoreKeys(x, 0);
+      isOpaque = !isPrototypeFor(prototype, Array);
+    } else if (isAnyMap(x) || isAnySet(x)) {
+      this.entries(path, isAnyMap(x) ? KIND.map : KIND.set, [...x], sign);
+      isOpaque = (!isPrototypeFor(prototype, Map) && !isPrototypeFor(prototype, Set)) || hasMoreKeys(x, 0);
     } else if (hasJson(x)) this.add(path, x.toJSON(), sign);
     else if (isRecord(x)) {
       const fields = asRecord(x);
@@ -299,7 +299,7 @@ function isObject(x: unknown): x is object {
 function isRecord(x: unknown): x is object {
   if (!isObject(x) || Array.isArray(x)) return false;
   const proto: unknown = Object.getPrototypeOf(x);
-  return proto === Object.prototype || proto === null;
+  return isPrototypeFor(proto, Object) || proto === null;
 }
 
 /** True if an object has symbols or properties that are not enumerable, besides its `count` fields. */

@@ -1,6 +1,6 @@
 /** An array with a repeated element is not a set, so it is converted to a value that equals no value of the specification. */
 import type { Heap } from '../../checker/index.ts';
-import { attempt, truncate } from '../../support/index.ts';
+import { attempt, isAnyMap, isAnySet, truncate } from '../../support/index.ts';
 import { hasJson, typedAs } from './cast.ts';
 
 /** The value for a list with a duplicate, or undefined if it has none. No specification has a model value with such a name. */
@@ -66,7 +66,7 @@ interface Repeat {
 }
 
 function isList(x: unknown): x is Iterable<unknown> {
-  return Array.isArray(x) || x instanceof Set || x instanceof Map;
+  return Array.isArray(x) || isAnySet(x) || isAnyMap(x);
 }
 
 function repeatsIn(state: unknown): readonly Repeat[] {
@@ -89,6 +89,6 @@ function copyWithout(x: unknown, repeat: Repeat | undefined): unknown {
   if (typeof x !== 'object' || x === null || hasJson(x)) return x;
   if (!isList(x)) return Object.fromEntries(Object.entries(x).map(([name, value]) => [name, copyWithout(value, repeat)]));
   const items = [...x].filter((_, i) => x !== repeat?.list || i !== repeat.index).map((item) => copyWithout(item, repeat));
-  if (x instanceof Map) return new Map(typedAs<[unknown, unknown][]>(items));
-  return x instanceof Set ? new Set(items) : items;
+  if (isAnyMap(x)) return new Map(typedAs<[unknown, unknown][]>(items));
+  return isAnySet(x) ? new Set(items) : items;
 }

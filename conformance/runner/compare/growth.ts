@@ -6,6 +6,7 @@
 
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, orUndefined, selectorText } from '../../checker/index.ts';
+import { isAnyMap, isAnySet } from '../../support/index.ts';
 import { functionEntries } from '../../traces/index.ts';
 import { STUTTER } from './labels.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
@@ -138,7 +139,7 @@ function sizesOfCode(state: unknown): Sizes {
   const visit = (x: unknown, path: string, depth: number): void => {
     if (typeof x === 'number') out.set(path, Math.abs(x));
     else if (typeof x === 'string' || Array.isArray(x)) out.set(path === '' ? 'length' : `${path}.length`, x.length);
-    else if (x instanceof Map || x instanceof Set) out.set(path === '' ? 'size' : `${path}.size`, x.size);
+    else if (isAnyMap(x) || isAnySet(x)) out.set(path === '' ? 'size' : `${path}.size`, x.size);
     else if (typeof x === 'object' && x !== null && depth < MAX_DEPTH)
       for (const [name, value] of Object.entries(x).slice(0, MAX_ENTRIES)) visit(value, path === '' ? name : `${path}.${name}`, depth + 1);
   };

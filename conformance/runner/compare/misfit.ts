@@ -1,6 +1,6 @@
 /** Errors in a binding, as opposed to bugs in the code. All of a binding's errors are reported together. */
 import { TlaError } from '../../checker/index.ts';
-import { attempt } from '../../support/index.ts';
+import { attempt, isPrototypeFor } from '../../support/index.ts';
 
 /** One way in which a binding does not fit its specification. */
 export interface Misfit {
@@ -113,7 +113,7 @@ export function misread<T>(f: (x: T) => unknown, x: T): string {
  */
 function watched<T extends object>(x: T, path: string, missing: Missing[]): T {
   const proto: unknown = Object.getPrototypeOf(x);
-  if (proto !== Object.prototype && proto !== null && !Array.isArray(x)) return x;
+  if (!isPrototypeFor(proto, Object) && proto !== null && !Array.isArray(x)) return x;
   return new Proxy(x, {
     get(target, name) {
       const value: unknown = Reflect.get(target, name);

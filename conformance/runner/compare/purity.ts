@@ -3,7 +3,7 @@
  * share their parts, so one change in place corrupts other states, and correct code would be blamed for the result.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import { attempt } from '../../support/index.ts';
+import { attempt, isAnyPromise } from '../../support/index.ts';
 import type { CodeHash, DataKey } from './code-hash.ts';
 import { BindingError } from './misfit.ts';
 
@@ -54,7 +54,7 @@ export class Purity<S, A extends Tagged> {
     const state = this.code.next(from.state, action);
     if (this.isStrict) this.check(from);
     if (typeof state !== 'object') return state;
-    if (state instanceof Promise) {
+    if (isAnyPromise(state)) {
       // An unhandled rejection would end the process before the message is printed.
       state.catch(() => undefined);
       throw this.error(`next returned a promise for ${action.type}, but anyBinding cannot wait for it. For async code, ${LIVE}`);

@@ -4,7 +4,7 @@
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { getOrCompute } from '../../support/index.ts';
+import { getOrCompute, isAnyMap, isAnySet } from '../../support/index.ts';
 import { Recent } from '../compare/recent.ts';
 
 /** Equal actions share one `Move`. */
@@ -30,7 +30,7 @@ export function isObject(x: unknown): x is object {
 
 /** The length of an array, a set, a map or a list of another kind. */
 export function lengthOf(x: object): number | undefined {
-  if (x instanceof Set || x instanceof Map) return x.size;
+  if (isAnySet(x) || isAnyMap(x)) return x.size;
   const { length } = asRecord(x);
   return typeof length === 'number' ? length : undefined;
 }
@@ -63,7 +63,7 @@ function moveOf(action: Tagged): Move {
 }
 
 function plain(_: string, value: unknown): unknown {
-  if (value instanceof Set || value instanceof Map) return [...value];
+  if (isAnySet(value) || isAnyMap(value)) return [...value];
   return typeof value === 'bigint' ? String(value) : value;
 }
 

@@ -5,6 +5,7 @@
  * An invalid UTF-8 byte becomes a lone surrogate, with a different one for each byte value. Such bytes therefore stay distinct and
  * may appear in comments, and a parser can still reject them elsewhere.
  */
+import { isAnyError } from '../realm.ts';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
@@ -112,7 +113,7 @@ function decoded(bytes: Uint8Array, encoding: Encoding): string {
   try {
     return new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
+    if (!isAnyError(error, TypeError)) throw error;
     return encoding === 'utf-8' ? damagedUtf8(bytes) : damagedUtf16(bytes, encoding === 'utf-16le');
   }
 }

@@ -12,10 +12,12 @@ function toTla(t: Tla, x: unknown): TlaValue {
   if (typeof x === 'boolean') return t.bool(x);
   if (typeof x === 'number') return t.int(x);
   if (typeof x === 'string') return MODEL_VALUES.has(x) ? t.model(x) : t.str(x);
-  if (x instanceof Set) return t.set([...x].map((item) => toTla(t, item)));
+  // Under Jest, instanceof is false for the result of structuredClone.
+  const kind = Object.prototype.toString.call(x);
+  if (kind === '[object Set]') return t.set([...(x as Set<unknown>)].map((item) => toTla(t, item)));
   if (Array.isArray(x)) return t.seq(x.map((item) => toTla(t, item)));
   if (typeof x !== 'object' || x === null) throw new Error(\`\${x} is not a TLA+ value\`);
-  return t.map((x instanceof Map ? [...x] : Object.entries(x)).map(([key, value]) => [toTla(t, key), toTla(t, value)]));
+  return t.map((kind === '[object Map]' ? [...(x as Map<unknown, unknown>)] : Object.entries(x)).map(([key, value]) => [toTla(t, key), toTla(t, value)]));
 }`;
 }
 
