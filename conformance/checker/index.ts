@@ -24,7 +24,7 @@ export { getOrCompute } from './common/memo.ts';
 export { codeOf, writtenText } from './common/source-text.ts';
 export { type ActionCoverage, type Counted, type GuardCoverage, neverDecides } from './compile/actions/guards.ts';
 export { decisiveVariables } from './compile/actions/possible.ts';
-export { type ActionInstance, placeOfAction } from './compile/actions/split.ts';
+export { type ActionInstance, labelsOfInstance, placeOfAction } from './compile/actions/split.ts';
 // The compiler.
 export { Analysis, hasEffects, usesChance, usesRegisters } from './compile/analysis/analysis.ts';
 export type { Budget } from './compile/generator/gen.ts';

@@ -134,6 +134,7 @@ export async function conformLive(program: Program, binding: LiveBinding, root: 
   const { result } = await checkLive(program, binding, {
     root,
     detectsGrowth: true,
+    isWalk: options.walks !== undefined,
     exportAs: undefined,
     search: (started) => searchWaiting(program, started, options),
     stopped: stoppedResult,

@@ -69,7 +69,13 @@ function isAsRecorded(graph: Graph, { state, next: [tried] }: Reply, edge: Edge 
 export function reportsSame(graph: Graph, seen: Observation, edge: Edge): boolean {
   const sent = new Set(seen.sent?.map((one) => graph.messageFor(one)));
   const isSent = sent.size === new Set(edge.sent).size && edge.sent.every((message) => sent.has(message));
-  return isSent && unordered(seen.steps) === unordered(edge.steps) && unordered(seen.owed) === unordered(edge.owed);
+  const isSameCalls = JSON.stringify([seen.calls, seen.waits ?? []]) === JSON.stringify([edge.calls, edge.waits ?? []]);
+  return (
+    isSent &&
+    (isSameCalls || !graph.options.driver.isUnprovable) &&
+    unordered(seen.steps) === unordered(edge.steps) &&
+    unordered(seen.owed) === unordered(edge.owed)
+  );
 }
 
 export function listsSameActions({ actions }: Observation, { seen }: Local): boolean {

@@ -3,11 +3,13 @@ import { basename } from 'node:path';
 import { asRecord } from '../../../src/core/assert.ts';
 import { usageError } from '../../checker/index.ts';
 import { type AnyBinding, anyBinding, type Binding, type BoundModel, type Relation } from '../compare/binding.ts';
+import { typedAs } from '../compare/cast.ts';
 import { BindingError, type Misfit, suggestion } from '../compare/misfit.ts';
+import type { Adapter, AnyAdapter, HandlerAdapter } from './adapter.ts';
 import { ChildDriver } from './child.ts';
 import type { Action, Fields } from './contract.ts';
 import type { Edge } from './graph.ts';
-import { type Adapter, InProcess } from './in-process.ts';
+import { InProcess } from './in-process.ts';
 import { VARIANTS } from './merge.ts';
 import { type Description, LiveModel } from './model.ts';
 import type { Network } from './variables.ts';
@@ -20,7 +22,7 @@ export interface LiveOptions {
   readonly protocol?: string | undefined;
   /** The default is one model, with the `.cfg` file that is named after the specification. A model's default size is `default`. */
   readonly models?: readonly (Omit<BoundModel, 'size'> & Partial<Pick<BoundModel, 'size'>>)[] | undefined;
-  /** `refines` lets an action report the steps that it takes. It is implied by `network` and `concurrency`. */
+  /** `refines` lets an action report the steps that it takes. It is implied by `network`, and by `concurrency` with `act`. */
   readonly relation?: Relation | undefined;
   /** Where the code is, for reports: `file` or `file#function`, or one of these for each action, with `*` for the others. */
   readonly source?: string | { readonly [action: string]: string } | undefined;
@@ -30,7 +32,7 @@ export interface LiveOptions {
   readonly deviations?: readonly string[] | undefined;
   /**
    * The most states of the code to explore for each state of the specification. It makes the verdict "tested", and lets keys contain
-   * counters and ids. The default is 8 with a `clock` and no `key`, and otherwise all.
+   * counters and ids. The default is 8 if handlers are async or use the clock, or with a `clock` and no `key`. Otherwise it is all.
    */
   readonly variants?: number | undefined;
   /** `recorded` makes a replay run only the steps of its traces. That takes linear time, but cannot find a missing guard. */
@@ -51,28 +53,17 @@ export interface LiveBinding extends AnyBinding {
 }
 
 const TIMEOUT_SECONDS = 10;
+const CONCURRENCY = 2;
 
 /** Binds a system `S` with actions `A` and constants `C` to a specification. @throws BindingError if a field is missing or misspelled */
 export function liveBinding<S, A extends { readonly type: string } = Action, C = Fields>(
-  options: LiveOptions & (Adapter<S, A, C> | Command),
+  options: LiveOptions & (HandlerAdapter<S, A, C> | Adapter<S, A, C> | Command),
 ): LiveBinding {
   const name = basename(String(options.spec), '.tla');
   const protocol = options.protocol ?? name;
   const misfits = misfitsOf(options);
   if (misfits.length > 0) throw new BindingError(typeof options.spec === 'string' ? protocol : 'the system', misfits);
-  const hasRaces = !('command' in options) && options.concurrency !== undefined;
-  const isSampled = !('command' in options) && options.clock !== undefined && (options.key ?? options.network) === undefined;
-  const live: Description = {
-    relation: hasRaces || options.network !== undefined ? 'refines' : (options.relation ?? 'identical'),
-    network: options.network,
-    timeout: options.timeout ?? TIMEOUT_SECONDS,
-    deviations: options.deviations ?? [],
-    hasRaces,
-    replay: options.replay,
-    variants: options.variants ?? (isSampled ? VARIANTS : undefined),
-    command: 'command' in options ? options.command : undefined,
-    driver: (setting) => ('command' in options ? new ChildDriver(options.command, setting) : new InProcess(options, setting)),
-  };
+  const live = 'command' in options ? describeCommand(options) : describeAdapter(typedAs(options), protocol);
   const pureOnly = (): never => {
     throw usageError(`This command needs a binding of pure functions, but ${protocol} is a live binding`);
   };
@@ -92,6 +83,48 @@ export function liveBinding<S, A extends { readonly type: string } = Action, C =
   return { ...anyBinding(binding), live };
 }
 
+function describe({ network, relation, timeout, deviations, replay, variants }: LiveOptions): Omit<Description, 'command' | 'driver'> {
+  return {
+    relation: network === undefined ? (relation ?? 'identical') : 'refines',
+    network,
+    timeout: timeout ?? TIMEOUT_SECONDS,
+    deviations: deviations ?? [],
+    hasRaces: false,
+    replay,
+    variants,
+  };
+}
+
+function describeCommand(options: LiveOptions & Command): Description {
+  return { ...describe(options), command: options.command, driver: (setting) => new ChildDriver(options.command, setting) };
+}
+
+/** With handlers, single calls are searched first, and then races. With `act`, `concurrency` selects one of these two searches. */
+function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Description {
+  const { handlers, concurrency = CONCURRENCY, clock, network, lateTimers, returns, models = [] } = options;
+  const isSampled = handlers === undefined && clock !== undefined && (options.key ?? network) === undefined;
+  const isListed = (options.actions ?? network) !== undefined;
+  const single: Description = {
+    ...describe(options),
+    variants: options.variants ?? (isSampled ? VARIANTS : undefined),
+    lateTimers,
+    neverOverlap: options.neverOverlap,
+    returns,
+    handlers: handlers && { title, names: Object.keys(handlers), isListed, hasOtherModels: models.length > 1 },
+    command: undefined,
+    driver: (setting) => new InProcess(options, undefined, setting),
+  };
+  const races: Description = {
+    ...single,
+    relation: 'refines',
+    hasRaces: true,
+    concurrency,
+    driver: (setting) => new InProcess(options, concurrency, setting),
+  };
+  if (handlers === undefined) return options.concurrency === undefined ? single : races;
+  return (options.copy ?? network) === undefined ? { ...single, races } : single;
+}
+
 export function isLive(binding: AnyBinding): binding is LiveBinding {
   return 'live' in binding;
 }
@@ -102,9 +135,9 @@ export function isChild(binding: AnyBinding): boolean {
 }
 
 /** A binding for a system that is already started. */
-export function startedBinding({ protocol, spec, relation, models }: LiveBinding, model: LiveModel): Binding<number, Edge> {
+export function startedBinding({ protocol, spec, models }: LiveBinding, model: LiveModel): Binding<number, Edge> {
   const parts = { code: () => model.code, refinement: () => model.refinement, source: () => ({ file: '', name: '' }) };
-  return { protocol, spec, relation, models, ...parts, start: () => model };
+  return { protocol, spec, relation: model.description.relation, models, ...parts, start: () => model };
 }
 
 function sourceOf(source: LiveOptions['source'], action: string): { readonly file: string; readonly name: string } {
@@ -147,14 +180,24 @@ const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
   ...COMMON,
   ...Object.fromEntries(['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION])),
   returns: ["an object such as { variable: 'last.reply', initial: 'none' }", (x) => hasTexts(x, 'variable') && 'initial' in fieldsOf(x)],
+  handlers: [
+    'an object with a function for each action',
+    (x) => !Array.isArray(x) && Object.keys(fieldsOf(x)).length > 0 && Object.values(fieldsOf(x)).every(FUNCTION[1]),
+  ],
+  neverOverlap: [
+    "a list of pairs of actions, such as [['Close', 'Send']]",
+    (x) => Array.isArray(x) && x.every((pair) => isTexts(pair) && pair.length === 2),
+  ],
+  lateTimers: ['the number of milliseconds by which a timer may be late, such as 100', (x) => Number.isFinite(x) && Number(x) > 0],
   clock: ["'virtual'", (x) => x === 'virtual'],
   concurrency: ['a whole number from 1 to 6', (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6],
 };
 
 const CONFLICTS: readonly (readonly [string, string])[] = [
-  ...['copy', 'network', 'clock', 'variants', 'returns', 'replay'].map((name) => [name, 'concurrency'] as const),
+  ...['copy', 'network', 'replay'].map((name) => [name, 'concurrency'] as const),
   ['copy', 'clock'],
-  ['returns', 'clock'],
+  ['copy', 'lateTimers'],
+  ['act', 'handlers'],
   ['variants', 'network'],
   ['replay', 'network'],
 ];
@@ -162,16 +205,25 @@ const CONFLICTS: readonly (readonly [string, string])[] = [
 /** Validates the options, because a binding may be JSON or JavaScript. */
 function misfitsOf(options: object): readonly Misfit[] {
   const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
-  const isCommand = given.has('command') || ![...given.values()].some((value) => typeof value === 'function');
-  const required = ['spec', ...(isCommand ? ['command'] : ['create', 'act', 'read'])];
+  const isCommand = given.has('command') || !(given.has('handlers') || [...given.values()].some((value) => typeof value === 'function'));
+  const required = ['spec', ...(isCommand ? ['command'] : ['create', given.has('act') ? 'act' : 'handlers', 'read'])];
   const conflicts = CONFLICTS.filter((pair) => pair.every((name) => given.has(name)));
   return [
     ...fieldMisfits(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
     ...conflicts.map(([name, other]) => say(name, `cannot be combined with ${other}`)),
+    ...(given.has('lateTimers') && !['handlers', 'clock', 'concurrency'].some((name) => given.has(name))
+      ? [say('lateTimers', "needs `handlers` or `clock: 'virtual'`")]
+      : []),
+    ...unknownInPairs(given.get('neverOverlap'), Object.keys(fieldsOf(given.get('handlers')))),
     ...(given.has('replay') && given.get('relation') === 'refines'
       ? [say('replay', "cannot be combined with the relation 'refines'")]
       : []),
   ];
+}
+
+function unknownInPairs(pairs: unknown, handlers: readonly string[]): readonly Misfit[] {
+  const unknown = Array.isArray(pairs) && handlers.length > 0 ? pairs.flat().filter((name) => !handlers.includes(name)) : [];
+  return unknown.map((name) => say('neverOverlap', `names ${name}, which has no handler${suggestion(String(name), handlers)}`));
 }
 
 const say = (name: string, text: string): Misfit => ({ at: [name], text: `${name} ${text}` });

@@ -1,6 +1,6 @@
 /** Checks one model of a live system: it starts the system, runs the search, confirms a difference or tests the key, and says how much the result shows. */
 import { type Program, TlaError, usageError } from '../../checker/index.ts';
-import { stopwatch } from '../../support/index.ts';
+import { grouped, stopwatch } from '../../support/index.ts';
 import type { Binding } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { LiveSummary, LockstepResult } from '../compare/result.ts';
@@ -10,15 +10,17 @@ import { type LiveBinding, startedBinding } from './binding.ts';
 import { confirm, unconfirmed } from './confirm.ts';
 import { BACKGROUND } from './contract.ts';
 import { counterexamplePaths, coveringPaths } from './export.ts';
-import { type Edge, type Route, Unfinished, UnusableKey } from './graph.ts';
+import { actionText, type Edge, type Route, Unfinished, UnusableKey } from './graph.ts';
 import { VARIANTS } from './merge.ts';
 import { LiveModel, type ModelOptions } from './model.ts';
+import { MAX_MOVES } from './moves.ts';
 import { sampleRoutes } from './outside.ts';
-import { firstStuck, NEVER_RETURNS } from './stuck.ts';
+import { firstStuck, firstWaiting, NEVER_RETURNS, waitingTypes } from './stuck.ts';
+import { uncalledActions } from './uncalled.ts';
 
 export interface LiveCheck extends Omit<ModelOptions, 'apart'> {
-  /** Runs the exhaustive search or the walks. */
-  search(binding: Binding<number, Edge>): Waiting<LockstepResult>;
+  /** Runs the exhaustive search or the walks. @param isSecond true for the search of races that follows the search of single calls */
+  search(binding: Binding<number, Edge>, isSecond: boolean): Waiting<LockstepResult>;
   /** The result of a search that had to stop. */
   stopped(why: string): LockstepResult;
   /** Called between parts of the work that follows the search. It may throw to interrupt it. */
@@ -39,10 +41,57 @@ export function checkLive(program: Program, binding: LiveBinding, options: LiveC
     throw usageError('--export cannot be combined with `concurrency`, because only Lockstep can replay the order of the awaits');
   // The test of the key may take longer than the search.
   const seconds = stopwatch();
-  return finished(checked(program, binding, options, [], 0)).then(({ result, paths }) => ({
+  return finished(inStages(program, binding, options)).then(({ result, paths }) => ({
     result: { ...result, seconds: seconds() },
     paths,
   }));
+}
+
+/** One search, with the model in which it ended. */
+interface Searched extends LiveResult {
+  readonly live: LiveModel;
+}
+
+interface Stage extends LiveCheck {
+  /** Set for the search of races that follows this search of single calls. */
+  readonly single?: LiveModel;
+}
+
+/** Single calls come first, so that a bug that needs no race has a short path without one. */
+function* inStages(program: Program, binding: LiveBinding, options: LiveCheck): Waiting<LiveResult> {
+  const single = yield* withKnownNames(program, binding, options);
+  const { races } = binding.live;
+  if (races === undefined || single.result.verdict !== 'identical' || !single.live.graph.options.driver.isAsync) return single;
+  const stage = { ...options, exportAs: undefined, single: single.live };
+  const { result, live } = yield* checked(program, { ...binding, live: races }, stage, [], 0);
+  if (result.verdict !== 'identical' || result.live === undefined || single.result.live === undefined) return { result, paths: undefined };
+  const [first, second] = [single.result.live, result.live];
+  const unproved = [...new Set([live, single.live].flatMap((one) => reasonsOf(one)))].join(', and ');
+  const summary: LiveSummary = {
+    ...second,
+    ...first,
+    unproved,
+    limits: [...new Set([...first.limits, ...second.limits])],
+    notTried: [...new Set([...(first.notTried ?? []), ...(second.notTried ?? [])])],
+    races: { states: result.states, transitions: result.transitions },
+  };
+  return { ...single, result: { ...single.result, complete: false, unproved, live: summary } };
+}
+
+/**
+ * Without handlers, only running the code shows which names it knows. It first gets the checker's names, on which released bindings rely.
+ * If it then never takes an action that has a helper's name, the search starts again with the action's own name.
+ */
+function* withKnownNames(program: Program, binding: LiveBinding, options: LiveCheck): Waiting<Searched> {
+  const first = yield* checked(program, binding, options, [], 0);
+  const uncalled = first.result.live === undefined ? [] : uncalledActions(program, first.live);
+  if (uncalled.length === 0) return first;
+  const second = yield* checked(program, { ...binding, live: { ...binding.live, namesCallers: true } }, options, [], 0);
+  const { result } = second;
+  // The names are not to blame if the code gets no further with them.
+  if (first.result.divergence && result.divergence && result.transitions <= first.result.transitions) return first;
+  const note = `the code never took ${uncalled.join(', ')} under a helper's name, so it got the names of the helper's callers`;
+  return result.live === undefined ? second : { ...second, result: { ...result, live: { ...result.live, notes: [note] } } };
 }
 
 /** The check ends as incomplete if its differences are still false after this many searches. */
@@ -51,62 +100,64 @@ const MAX_SEARCHES = 8;
 const MAX_AUDITS = 3;
 
 /** @param apart the paths on which earlier searches of this model had merged states that differ */
-function* checked(
-  program: Program,
-  binding: LiveBinding,
-  options: LiveCheck,
-  apart: readonly Route[],
-  audits: number,
-): Waiting<LiveResult> {
+function* checked(program: Program, binding: LiveBinding, options: Stage, apart: readonly Route[], audits: number): Waiting<Searched> {
   const live = new LiveModel(program, binding.live, { ...options, apart });
   const { driver } = live.graph.options;
-  // Races and networks rely on the key alone.
-  const isPlain = !binding.live.hasRaces && binding.live.network === undefined;
+  // Networks rely on the key alone, and so do races that explore every key.
+  const isPlain = (!binding.live.hasRaces || live.variants !== undefined) && binding.live.network === undefined;
   let surprise: Route | undefined;
   try {
     requireDeviations(live);
-    const search = (): Waiting<LockstepResult> => options.search(startedBinding(binding, live));
+    const search = (): Waiting<LockstepResult> => options.search(startedBinding(binding, live), options.single !== undefined);
     let result = yield* search();
-    if (result.verdict === 'identical' && binding.live.hasRaces) result = yield* withRacesJudged(live, result, search);
+    // The search reports a failure with its path. Running it again is cheap, because every step is recorded.
+    if (result.verdict === 'identical' && failStuckCall(live, options)) result = yield* search();
+    const message = result.verdict === 'identical' && options.single === undefined ? shortfallOf(live) : undefined;
+    if (message !== undefined) result = { ...result, verdict: 'incomplete', complete: false, message };
     if (result.divergence !== undefined) {
       surprise = yield* confirm(live, result.divergence);
       if (surprise !== undefined && apart.length + 1 >= MAX_SEARCHES) throw unconfirmed(result.divergence);
       options = { ...options, isSplit: isPlain };
     } else if (result.verdict === 'identical') {
-      const isSampled = binding.live.variants !== undefined;
+      const isSampled = live.variants !== undefined;
       if (!isSampled && driver.watchOutside !== undefined) yield* driver.watchOutside(sampleRoutes(live.graph));
       if (!isSampled && audits === 0) surprise = yield* audit(live.graph, false, options.onProgress);
       if (isPlain && (isSampled || driver.isKeyPartial) && audits < MAX_AUDITS)
         surprise ??= yield* audit(live.graph, true, options.onProgress);
       audits += 1;
     }
-    if (surprise === undefined)
-      return { result: summarized(live, result, apart.length > 0), paths: pathsOf(live, result, options.exportAs) };
+    if (surprise === undefined) return { live, result: summarized(live, result), paths: pathsOf(live, result, options.exportAs) };
   } catch (error) {
     if (!(error instanceof Unfinished)) throw error;
     // If the key could not have given a proof anyway, a limit on the variants does not weaken the verdict.
     if (error instanceof UnusableKey && isPlain && driver.isKeyPartial)
       binding = { ...binding, live: { ...binding.live, variants: VARIANTS } };
-    else return { result: options.stopped(yield* reasonOf(live, error)), paths: undefined };
+    else return { live, result: options.stopped(yield* reasonOf(live, error)), paths: undefined };
   } finally {
     live.close();
   }
   return yield* checked(program, binding, options, apart.concat(surprise ?? []), audits);
 }
 
-function* withRacesJudged({ graph }: LiveModel, result: LockstepResult, search: () => Waiting<LockstepResult>): Waiting<LockstepResult> {
-  if (!graph.expanded.some(({ seen, own }) => seen.isBusy === true || own?.some(({ type }) => type === BACKGROUND)))
-    return {
-      ...result,
-      verdict: 'incomplete',
-      complete: false,
-      message: 'no race was tried, because the code never awaits a wrapped call or a timer',
-    };
-  const stuck = firstStuck(graph);
-  if (stuck === undefined) return result;
-  // The search reports a failure with its path. Running it again is cheap, because every step is recorded.
-  stuck.failure = { error: `from here on, a call ${NEVER_RETURNS}` };
-  return yield* search();
+/** The reason why a search without a difference is no pass, if there is one. */
+function shortfallOf({ graph, description: { hasRaces, handlers }, steps }: LiveModel): string | undefined {
+  const isRace = ({ type, calls = [], to }: Edge): boolean => type === BACKGROUND || calls.length > 1 || to?.seen.isBusy === true;
+  if (hasRaces && !graph.expanded.some(({ own }) => own?.some(isRace))) return 'no race was tried, because the code never awaits anything';
+  const unused = handlers?.isListed && !handlers.hasOtherModels ? handlers.names.filter((name) => !steps.offered.has(name)) : [];
+  return unused.length === 0 ? undefined : `these handlers were never called: ${unused.join(', ')}`;
+}
+
+/** Marks the first action after which a call never returns as failed. @returns false if there is none */
+function failStuckCall({ graph, description }: LiveModel, { single, isWalk }: Stage): boolean {
+  const stuck = description.hasRaces ? firstStuck(graph) : undefined;
+  if (stuck !== undefined) stuck.failure = { error: `from here on, a call ${NEVER_RETURNS}` };
+  // Walks may have missed the action that ends a wait.
+  if (stuck !== undefined || description.handlers === undefined || isWalk) return stuck !== undefined;
+  const waiting = firstWaiting(graph, waitingTypes(single?.graph ?? graph));
+  if (waiting === undefined) return false;
+  const why = single === undefined ? 'and no later action ends its wait' : 'although it always does without a race';
+  waiting.edge.failure = { error: `${actionText(waiting.call)} does not return, ${why}. If that is right, start it with \`world.calls\`` };
+  return true;
 }
 
 function requireDeviations({ description, steps }: LiveModel): void {
@@ -137,23 +188,46 @@ function pathsOf(live: LiveModel, { verdict, divergence }: LockstepResult, name:
 const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
 const KEY_IS_WRONG = 'two states with the same key behaved differently, so the key does not identify the whole state';
 
-function summarized(live: LiveModel, result: LockstepResult, isKeyWrong: boolean): LockstepResult {
+/** The reasons why a search is no proof. */
+function reasonsOf({ graph, description, variants, merger, variables, uncompared }: LiveModel): readonly string[] {
+  const { driver, apart } = graph.options;
+  const isSampled = description.variants !== undefined || merger.hasDropped;
+  const sampled = isSampled
+    ? `a search keeps at most ${variants} of the code's \`variants\` for each state of the specification`
+    : undefined;
+  const reasons = [
+    driver.pending,
+    uncompared,
+    sampled ?? (apart.length > 0 ? KEY_IS_WRONG : undefined),
+    variables.hasKeys ? driver.gap : NO_KEY,
+  ];
+  return reasons.filter((reason) => reason !== undefined);
+}
+
+function notTriedBy({ graph, description, plan }: LiveModel): readonly string[] {
+  const cut = `some races after ${plan.cutAt} or more steps, because their search has a budget of ${grouped(MAX_MOVES)} moves unless --max-states is set`;
+  const own = graph.options.driver.notTried?.(description.hasRaces || description.races !== undefined) ?? [];
+  return plan.cutAt === undefined ? own : [cut, ...own];
+}
+
+function summarized(live: LiveModel, result: LockstepResult): LockstepResult {
   const { variables, steps, description, reported } = live;
   const taken = new Map(steps.names.map((name) => [name, description.relation === 'identical' ? (result.actions.get(name) ?? 0) : 0]));
   for (const { steps: names, count } of result.sequences ?? []) for (const name of names) taken.set(name, (taken.get(name) ?? 0) + count);
-  const { pending, gap } = live.graph.options.driver;
-  const { variants } = description;
-  const sampled =
-    variants === undefined
-      ? undefined
-      : `a search keeps at most ${variants} of the code's \`variants\` for each state of the specification`;
-  const reasons = [pending, live.uncompared, sampled ?? (isKeyWrong ? KEY_IS_WRONG : undefined), variables.hasKeys ? gap : NO_KEY];
-  const unproved = reasons.filter((reason) => reason !== undefined).join(', and ') || undefined;
+  const { driver, apart } = live.graph.options;
+  const { pending } = driver;
+  const { divergence } = result;
+  const lost = description.hasRaces && divergence?.step ? live.raceNote(Number(divergence.codeState), divergence.step.label) : undefined;
+  const notes = [lost, divergence && driver.note].filter((note) => note !== undefined);
+  const unproved = reasonsOf(live).join(', and ') || undefined;
+  const notTried = notTriedBy(live);
   const summary: LiveSummary = {
     ...variables.summary(),
     ...(unproved === undefined ? {} : { unproved }),
-    ...(isKeyWrong || sampled ? { isPathLonger: true } : {}),
+    ...(apart.length > 0 || live.variants !== undefined ? { isPathLonger: true } : {}),
     ...(pending === undefined ? {} : { pending }),
+    ...(notes.length === 0 ? {} : { notes }),
+    ...(notTried.length === 0 ? {} : { notTried }),
     limits: live.limits(),
     neverTaken: steps.names.filter((name) => taken.get(name) === 0),
     deviations: Object.fromEntries(description.deviations.map((name) => [name, taken.get(name) ?? 0])),

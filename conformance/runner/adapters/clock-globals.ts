@@ -90,7 +90,9 @@ function replace(owner: object, name: string, fake: (clock: Clock, ...args: neve
   const real = Reflect.get(owner, name);
   const apply = (_: unknown, self: unknown, args: never[]): unknown => {
     const clock = current.getStore();
-    return clock === undefined ? Reflect.apply(real, self, args) : fake(clock, ...args);
+    if (clock === undefined) return Reflect.apply(real, self, args);
+    clock.isUsed = true;
+    return fake(clock, ...args);
   };
   Reflect.set(owner, name, new Proxy(real, { ...traps, apply }));
   restorers.push(() => Reflect.set(owner, name, real));

@@ -31,6 +31,13 @@ export interface Sent {
 export interface Call {
   readonly action: Action;
   readonly after: readonly number[];
+  /** True for a step from `world.took`, which the specification must take. */
+  readonly isReported?: boolean;
+  /** True if the binding held the call back, so that it need not take its step. */
+  readonly isSkipped?: boolean;
+  /** With `returns`, the value that the variable must have after the call. If `keepsResult` is set, it must keep its value instead. */
+  readonly result?: Json | undefined;
+  readonly keepsResult?: boolean;
 }
 
 /** What an action did, besides changing the system. */
@@ -42,6 +49,9 @@ export interface Effects {
   readonly owed?: readonly Action[] | undefined;
   /** Set if the action ended a group of overlapping calls. */
   readonly calls?: readonly Call[] | undefined;
+  /** The calls that now begin to wait for a later action, except those of `world.calls`, and the waiting calls that have returned. */
+  readonly waits?: readonly Action[] | undefined;
+  readonly resumes?: readonly Action[] | undefined;
 }
 
 /** What the runner sees of a system. */
@@ -53,6 +63,8 @@ export interface Observation extends Effects {
   readonly actions?: readonly Action[] | undefined;
   /** True while a call has not returned. The variables need not match the specification then. */
   readonly isBusy?: boolean | undefined;
+  /** True if two of the actions may start in one tick. */
+  readonly hasRoomForPair?: boolean | undefined;
 }
 
 /** The code threw, crashed or ran out of time. */
@@ -85,7 +97,7 @@ export interface Tried {
 
 export interface Reply {
   readonly state: Observation | Failure;
-  /** An action that makes choices has one entry for each. After a failure, the remaining actions may be missing. */
+  /** An action that makes choices has one entry for each, and a needless pair has none. After a failure, the remaining actions may be missing. */
   readonly next: readonly Tried[];
 }
 
@@ -97,6 +109,14 @@ export interface Driver {
   readonly isKeyPartial?: boolean;
   /** Describes work that was still running when an action returned. */
   readonly pending?: string | undefined;
+  /** True once the code has left something to run later, so that calls could overlap. */
+  readonly isAsync?: boolean;
+  /** True once a binding with handlers has turned out to be async, or to use the clock. No proof is possible then. */
+  readonly isUnprovable?: boolean;
+  /** Helps to read a difference. */
+  readonly note?: string | undefined;
+  /** The kinds of behaviour that were left out. @param hasRaces true if this search or another one lets calls overlap */
+  notTried?(hasRaces: boolean): readonly string[];
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
   run(requests: readonly Request[]): Waiting<readonly Reply[]>;
   /**

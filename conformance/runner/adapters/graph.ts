@@ -36,6 +36,8 @@ export interface Local {
   values: readonly number[] | undefined;
   /** An earlier state with the same key and values. Its JSON differs, for example in the order of a set. */
   same: Local | undefined;
+  /** True if it is a further sample of the code's states for one state of the specification. */
+  isVariant: boolean;
   /** The results of the system's own actions. */
   own: readonly Edge[] | undefined;
   received: Map<Message, readonly Edge[]> | undefined;
@@ -50,7 +52,7 @@ export interface Message extends Sent {
 }
 
 /** An action and its result. */
-export interface Edge extends Pick<Effects, 'steps' | 'owed' | 'calls'> {
+export interface Edge extends Pick<Effects, 'steps' | 'owed' | 'calls' | 'waits' | 'resumes'> {
   readonly type: string;
   readonly action: Action;
   readonly text: string | undefined;
@@ -98,6 +100,8 @@ export interface GraphOptions {
   readonly nodes: readonly (string | undefined)[];
   /** The actions to try if the system does not list its own. */
   actions(node: number): readonly Action[];
+  /** Selects the moves of a search for races. @param spent the number of moves that have run */
+  select(local: Local, actions: readonly Action[], spent: number): readonly Action[];
   /** Validates a new state. @throws TlaError */
   validate(seen: Observation): void;
   /** True if these variables are those of a recorded state. */
@@ -107,7 +111,7 @@ export interface GraphOptions {
   /** True if only the merger can tell whether two states are the same. */
   readonly isSplit: boolean;
   /** False if a replay may reach another key. */
-  readonly keysRepeat: boolean;
+  keysRepeat(): boolean;
   readonly advice: Advice;
 }
 
@@ -121,6 +125,7 @@ export class Graph {
   readonly expanded: Local[] = [];
   /** The error that `create` raised. */
   failure: Failure | undefined;
+  private spent = 0;
   private readonly locals: Map<string, Local> = new Map();
   private readonly messages: Map<string, Message> = new Map();
   /** The states that are kept apart, by their predecessor and action. An initial state has the number of its node. */
@@ -150,11 +155,14 @@ export class Graph {
 
   /** Runs what is missing. After a crash it may run less, but always the first entry. */
   *expand(wanted: readonly Wanted[]): Waiting<void> {
-    const { driver, nodes } = this.options;
+    const { driver, nodes, actions, select } = this.options;
     const requests = wanted.map(({ local, messages }) => ({
       node: nodes[local.node],
       path: routeTo(local).path,
-      next: [...(local.own === undefined ? (local.seen.actions ?? this.options.actions(local.node)) : []), ...messages.map(delivery)],
+      next: [
+        ...(local.own === undefined ? select(local, local.seen.actions ?? actions(local.node), this.spent) : []),
+        ...messages.map(delivery),
+      ],
     }));
     const replies = yield* driver.run(requests);
     for (const [i, reply] of replies.entries()) {
@@ -165,6 +173,7 @@ export class Graph {
 
   private record({ local, messages }: Wanted, { state, next }: Reply): void {
     this.requireSame(local, state);
+    this.spent += next.length;
     const own: Edge[] = [];
     const received = new Map(messages.map((message): [Message, Edge[]] => [message, []]));
     for (const tried of next) {
@@ -182,7 +191,7 @@ export class Graph {
   /** True if an observation is that of a recorded state. */
   matches(seen: Reply['state'], local: Local, isKeyless: boolean = false): boolean {
     const { keysRepeat, fits } = this.options;
-    return !isFailure(seen) && (isKeyless || !keysRepeat || seen.key === local.seen.key) && fits(seen.variables, local);
+    return !isFailure(seen) && (isKeyless || !keysRepeat() || seen.key === local.seen.key) && fits(seen.variables, local);
   }
 
   private requireSame(local: Local, seen: Reply['state']): void {
@@ -198,7 +207,7 @@ export class Graph {
   }
 
   private edgeFor(from: Local, { action, seen, text }: Tried, received: Message | undefined): Edge {
-    const { steps, owed, calls, sent } = isFailure(seen) ? NO_EFFECTS : seen;
+    const { steps, owed, calls, waits, resumes, sent } = isFailure(seen) ? NO_EFFECTS : seen;
     const edge: Edge = {
       type: action.type,
       action,
@@ -211,6 +220,8 @@ export class Graph {
       steps,
       owed,
       calls,
+      waits,
+      resumes,
     };
     const apart = from.apart < 0 ? undefined : this.apart.get(JSON.stringify([from.apart, action]));
     if (!isFailure(seen)) edge.to = this.localFor(from.node, seen, edge, apart ?? -1);
@@ -233,6 +244,7 @@ export class Graph {
         apart,
         values: undefined,
         same: undefined,
+        isVariant: false,
         own: undefined,
         received: undefined,
       };

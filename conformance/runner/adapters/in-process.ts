@@ -1,10 +1,10 @@
 /** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { TlaError, usageError } from '../../checker/index.ts';
-import { messageOf, truncate } from '../../support/index.ts';
-import { typedAs } from '../compare/cast.ts';
-import { awaited, type Waiting } from '../compare/waiting.ts';
-import { Clock, Timer } from './clock.ts';
+import { Random, TlaError, usageError } from '../../checker/index.ts';
+import { groupBy, messageOf, truncate } from '../../support/index.ts';
+import type { Waiting } from '../compare/waiting.ts';
+import { type AnyAdapter, dispatch, requireHandler, schedulingOf } from './adapter.ts';
+import { Timer } from './clock.ts';
 import {
   type Action,
   CHOICES,
@@ -20,49 +20,37 @@ import {
   type Setting,
   type Tried,
 } from './contract.ts';
-import { Tracker, Work } from './deferred.ts';
+import { Work } from './deferred.ts';
 import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from './key.ts';
+import { callsOf } from './moves.ts';
 import { Outside } from './outside.ts';
-import { type Returns, UNCHANGED, withResult } from './returns.ts';
-import { Scheduler, type Task } from './scheduler.ts';
+import { withoutResult, withResult } from './returns.ts';
+import { type Context, type Scheduled, Scheduler, type Scheduling, Seen } from './scheduler.ts';
 import { fromJson, requireActions, requireFields, toJson } from './to-json.ts';
-import { Surroundings, type World } from './world.ts';
-
-/** The functions that bind a system `S` with actions `A` and constants `C`. */
-export interface Adapter<S, A, C> {
-  /** Creates the system in its initial state. */
-  create(constants: C, world: World): S | Promise<S>;
-  /** Performs an action. The result is awaited, and compared only if `returns` is set. An exception is a finding. */
-  act(system: S, action: A, world: World): unknown;
-  /** Returns the specification's variables as plain values. It may leave out variables that the steps determine. */
-  read(system: S): object | Promise<object>;
-  /** Returns a value that identifies the whole state, hidden parts included. The default is everything reachable from the system. */
-  key?(system: S): unknown;
-  /** Copies a system, so that a path is replayed once per state and not once per action. */
-  copy?(system: S): S;
-  /** Lists the actions to try. The default is every step of the specification. */
-  actions?(system: S, constants: C): readonly A[];
-  /** Releases what a system holds. It is called once for each system that `create` or `copy` has returned. */
-  teardown?(system: S): unknown;
-  /** Compares the result of `act` with a variable, or with a field of one. */
-  readonly returns?: Returns | undefined;
-  /** Gives the code virtual timers and clocks, which only `world.advance` moves. The promise of `act` may then wait for a later action. */
-  readonly clock?: 'virtual' | undefined;
-  /** The number of calls of `act` that may overlap. It enables `world.wrap` and timers. */
-  readonly concurrency?: number | undefined;
-}
+import { isPromise, Stuck, Waiter } from './waiter.ts';
+import { Surroundings } from './world.ts';
+import { wrapperTargets } from './wrap.ts';
 
 /** The check fails if one action can make more combinations of choices than this. */
 const MAX_CHOICES = 10_000;
 
+/** A system that is dropped gets this many steps to end its calls, because a call may retry for ever. */
+const MAX_WIND_DOWN = 32;
+/** The random walks that find out whether an action moves the time. */
+const PROBE = { walks: 8, steps: 24 } as const;
+
 /** One system with its surroundings. */
-interface Instance<S> {
-  readonly system: S;
+interface Instance {
+  readonly system: unknown;
   readonly around: Surroundings;
-  readonly scheduler: Scheduler | undefined;
+  readonly scheduler: Scheduler;
   readonly work: Work;
-  /** With `returns`, the last result of `act`. */
+  /** With `returns`, the last result of a call. */
   result: Json;
+}
+
+interface Attempt extends Tried {
+  readonly move: Scheduler['move'] | undefined;
 }
 
 /** The parts of a key that a report can name: the system's fields unless it has its own key, and the pending wrapped calls. */
@@ -71,48 +59,77 @@ interface KeyParts {
   readonly calls: readonly string[];
 }
 
-/** What the runner waits for. */
-type Caller = 'create' | 'act' | 'read' | 'teardown' | 'A wrapped function';
-
 const VIRTUAL_CLOCK = 'the clock was virtual, so a bug that needs other timing or other random numbers may be missed';
 const STILL_WAITS = 'some calls of `act` were left waiting for a later action or for `world.advance`';
-const NO_LOCK = 'It must not wait for a lock or another call';
-const IF_LATE: Readonly<Record<Caller, string>> = {
-  create: 'If it waits for a virtual timer, call `world.advance` before it waits',
-  act: "If it should wait for a later action or a timer, set `clock: 'virtual'`, or do not return its promise",
-  read: NO_LOCK,
-  teardown: NO_LOCK,
-  'A wrapped function': NO_LOCK,
-};
+const FIRED_TIMERS =
+  "Lockstep fired the timers, because no action called `world.advance`. To stop the time instead, set `clock: 'virtual'`";
 
-/** The options that a binding cannot combine with `clock`. */
-const EXCLUDE_CLOCK = ['concurrency', 'copy', 'returns'] as const;
+/** The options for which a report must not advise `clock`. */
+const EXCLUDE_CLOCK = ['concurrency', 'copy'] as const;
 
-export class InProcess<S, A, C> implements Driver {
+export class InProcess implements Driver {
   gap: string | undefined;
   isKeyPartial = false;
-  private hasWaitingCall = false;
-  private readonly tracker: Tracker = new Tracker();
-  private readonly currentTask: AsyncLocalStorage<Task> = new AsyncLocalStorage();
-  private readonly adapter: Adapter<S, A, C>;
+  private readonly seen: Seen = new Seen();
+  /** The types of the calls that have waited for a later action. */
+  private readonly waited: Set<string> = new Set();
+  private usesClock = false;
+  private usesTimers = false;
+  private isProbed = false;
+  private scheduling: Scheduling;
+  private readonly waiter: Waiter;
+  private readonly context: AsyncLocalStorage<Context> = new AsyncLocalStorage();
+  private readonly adapter: AnyAdapter;
   private readonly setting: Setting;
   /** The objects of the runner that a system may hold. They are not part of its state. */
   private readonly worlds: WeakSet<object> = new WeakSet();
   /** The systems that have not been torn down, oldest first. */
-  private readonly alive: Instance<S>[] = [];
+  private readonly alive: Instance[] = [];
 
-  constructor(adapter: Adapter<S, A, C>, setting: Setting) {
+  /** @param overlap the number of calls that may overlap, or undefined for single calls */
+  constructor(adapter: AnyAdapter, overlap: number | undefined, setting: Setting) {
     this.adapter = adapter;
     this.setting = setting;
-    if (adapter.concurrency !== undefined) this.gap = `only groups of up to ${adapter.concurrency} overlapping calls were tried`;
+    this.scheduling = schedulingOf(adapter, overlap);
+    this.waiter = new Waiter(setting.timeout);
     if (adapter.clock !== undefined) this.gap = VIRTUAL_CLOCK;
+    if (overlap !== undefined) this.gap = `only groups of up to ${overlap} overlapping calls were tried`;
   }
 
   get pending(): string | undefined {
-    return this.tracker.pending ?? (this.hasWaitingCall ? STILL_WAITS : undefined);
+    return this.waiter.tracker.pending ?? (this.waited.size > 0 && this.adapter.handlers === undefined ? STILL_WAITS : undefined);
+  }
+
+  get isAsync(): boolean {
+    return this.seen.isAsync;
+  }
+
+  get isUnprovable(): boolean {
+    const { isVirtual, overlap } = this.scheduling;
+    return this.adapter.handlers !== undefined && isVirtual && (this.isAsync || this.usesClock || overlap !== undefined);
+  }
+
+  get note(): string | undefined {
+    return this.seen.hasFiredTimer && this.scheduling.isVirtual ? FIRED_TIMERS : undefined;
+  }
+
+  notTried(hasRaces: boolean): readonly string[] {
+    const { adapter, scheduling, seen, waited, usesTimers } = this;
+    const hasHandlers = adapter.handlers !== undefined;
+    const isTimeFrozen = !scheduling.firesTimers && seen.ticks.size === 0;
+    const names = (types: ReadonlySet<string>): string => [...types].sort().join(', ');
+    return [
+      seen.isAsync && (!hasRaces || adapter.concurrency === 1) && 'overlapping calls, although the code is async',
+      ...scheduling.neverOverlap.map(([a, b]) => `${a} overlapping ${b} (\`neverOverlap\`)`),
+      usesTimers && isTimeFrozen && 'timers with a delay, because no action moved the time',
+      usesTimers && !isTimeFrozen && scheduling.lateness === undefined && 'late timers (`lateTimers`)',
+      hasHandlers && seen.returning.size > 0 && `comparing the results of ${names(seen.returning)} (\`returns\`)`,
+      hasHandlers && waited.size > 0 && `comparing when the waiting calls of ${names(waited)} return, unless \`read\` shows it`,
+    ].filter((text) => text !== false);
   }
 
   *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
+    yield* this.probe(requests[0]?.node);
     const replies: Reply[] = [];
     for (const request of requests) {
       const reply = yield* this.withTeardown(this.answer(request), ({ state }) => isFailure(state));
@@ -123,6 +140,7 @@ export class InProcess<S, A, C> implements Driver {
   }
 
   *advance(action: Action | undefined): Waiting<Observation | Failure | undefined> {
+    yield* this.probe(undefined);
     if (action === undefined) yield* this.release(false);
     try {
       const instance = this.alive[0] ?? (yield* this.replay(undefined, []));
@@ -141,7 +159,7 @@ export class InProcess<S, A, C> implements Driver {
   }
 
   *difference(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined> {
-    if (this.adapter.key !== undefined && this.adapter.concurrency === undefined) return undefined;
+    if (this.adapter.key !== undefined && this.scheduling.overlap === undefined) return undefined;
     const left = yield* this.withTeardown(this.snapshotAfter(node, a));
     const right = yield* this.withTeardown(this.snapshotAfter(node, b));
     const call = left.calls.find((text) => !right.calls.includes(text));
@@ -163,7 +181,7 @@ export class InProcess<S, A, C> implements Driver {
 
   private *watch(outside: Outside, node: string | undefined, path: readonly Action[]): Waiting<void> {
     const instance = yield* this.replay(node, []);
-    const look = outside.around(instance.system, this.adapter.act, (x) => this.unwrap(instance, x));
+    const look = outside.around(instance.system, [this.adapter.act, ...Object.values(this.adapter.handlers ?? {})], this.unwrap);
     const before = look();
     for (const action of path) yield* this.step(instance, action);
     // Vitest turns each imported module into a variable that the user has never seen.
@@ -174,8 +192,41 @@ export class InProcess<S, A, C> implements Driver {
   }
 
   close(): void {
-    this.tracker.stop();
-    this.currentTask.disable();
+    this.waiter.tracker.stop();
+    this.context.disable();
+  }
+
+  /**
+   * If an action moves the time, then the specification describes the timers, and the scheduler must leave them alone. A few random walks
+   * find that out before the search. If they miss the action, `world.advance` later fails with advice, so a miss cannot cause a pass.
+   */
+  private *probe(node: string | undefined): Waiting<void> {
+    const { scheduling, seen } = this;
+    if (this.isProbed || !scheduling.isVirtual || !scheduling.firesTimers) return;
+    this.isProbed = true;
+    this.scheduling = { ...scheduling, overlap: undefined, firesTimers: false };
+    // Nodes have clocks of their own, and their timeouts are actions.
+    if (node !== undefined) return;
+    for (let walk = 0; walk < PROBE.walks && seen.ticks.size === 0; walk++) {
+      try {
+        yield* this.withTeardown(this.wander(Random.forRun(1, walk)));
+      } catch (error) {
+        // The search reports an error with its shortest path.
+        if (error instanceof Stuck) break;
+      }
+    }
+    this.waited.clear();
+    this.scheduling = { ...scheduling, firesTimers: seen.ticks.size === 0 };
+  }
+
+  private *wander(random: Random): Waiting<void> {
+    const instance = yield* this.replay(undefined, []);
+    for (let step = 0; step < PROBE.steps && this.seen.ticks.size === 0; step++) {
+      // The type is drawn first, because a tick has no parameters and may be one among hundreds of actions.
+      const byType = groupBy(this.listed(instance) ?? this.setting.actions, ({ type }) => type);
+      const action = random.pick(random.pick([...byType.values()]) ?? []);
+      if (action !== undefined) yield* this.step(instance, action);
+    }
   }
 
   /** Tears down the systems that a computation creates. */
@@ -193,26 +244,41 @@ export class InProcess<S, A, C> implements Driver {
 
   /** @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide */
   private *tearDown(kept: number, hasFailed: boolean): Waiting<void> {
-    for (const { system, work } of this.alive.splice(kept)) {
+    for (const instance of this.alive.splice(kept)) {
+      const { system, work } = instance;
+      if (this.adapter.handlers !== undefined || this.scheduling.overlap !== undefined) yield* this.windDown(instance);
       try {
-        if (this.adapter.teardown !== undefined) yield* this.perform(work, () => this.adapter.teardown?.(system), 'teardown');
+        if (this.adapter.teardown !== undefined) yield* this.waiter.perform(work, () => this.adapter.teardown?.(system), 'teardown');
       } catch (error) {
         if (!hasFailed) throw new TlaError('config', `\`teardown\` must work in every state, but it failed: ${messageOf(error)}`);
       }
     }
   }
 
-  private *snapshotAfter(node: string | undefined, path: readonly Action[]): Waiting<KeyParts> {
-    const instance = yield* this.replay(node, path);
-    return { fields: this.adapter.key === undefined ? this.snapshotOf(instance) : undefined, calls: instance.scheduler?.calls() ?? [] };
+  private *windDown({ scheduler, around, work }: Instance): Waiting<void> {
+    // The code may still report steps or make choices.
+    around.begin([]);
+    for (let left = MAX_WIND_DOWN, step = scheduler.windDown(); left > 0 && step !== undefined; left--, step = scheduler.windDown()) {
+      try {
+        yield* this.waiter.perform(work, step, 'teardown');
+      } catch {
+        // These steps are on no path of the search, which finds an error when it takes them itself.
+        return;
+      }
+    }
   }
 
-  private snapshotOf(instance: Instance<S>): Snapshot {
-    return snapshot(instance.system, (x) => this.unwrap(instance, x));
+  private *snapshotAfter(node: string | undefined, path: readonly Action[]): Waiting<KeyParts> {
+    const instance = yield* this.replay(node, path);
+    return { fields: this.adapter.key === undefined ? this.snapshotOf(instance) : undefined, calls: instance.scheduler.heldCalls() };
+  }
+
+  private snapshotOf(instance: Instance): Snapshot {
+    return snapshot(instance.system, this.unwrap);
   }
 
   private *answer(request: Request): Waiting<Reply> {
-    let base: Instance<S>;
+    let base: Instance;
     let state: Observation;
     try {
       base = yield* this.replay(request.node, request.path, request.isPatient);
@@ -220,15 +286,22 @@ export class InProcess<S, A, C> implements Driver {
     } catch (error) {
       return { state: failure(error), next: [] };
     }
-    const key = base.scheduler === undefined && state.key !== undefined ? this.keyOf(base) : state.key;
+    const key = this.scheduling.overlap === undefined && !this.isUnprovable && state.key !== undefined ? this.keyOf(base) : state.key;
     if (key !== state.key) this.gap ??= '`read` changes the system, and the actions were tried only on systems that had not been read';
     // The next system may need the same port or file.
     if (this.adapter.copy === undefined) yield* this.tearDown(0, false);
     const next: Tried[] = [];
+    // After a call that leaves no callback, a call in the same tick is no different from a later one.
+    const atomic = new Set<Action>();
     for (const action of request.next) {
+      const [first, second] = callsOf(action);
+      if (second !== undefined && (atomic.has(first) || this.seen.ticks.has(second.type))) continue;
       const waiting = [action];
       for (const variant of waiting) {
-        const tried = yield* this.withTeardown(this.attempt(request, base, variant, waiting), ({ seen }) => isFailure(seen));
+        const attempt = this.attempt(request, base, variant, waiting);
+        const { move, ...tried } = yield* this.withTeardown(attempt, ({ seen }) => isFailure(seen));
+        if (move?.isAsync === false && waiting.length === 1) atomic.add(action);
+        if (move?.isVoid) continue;
         next.push(tried);
         if (isStuck(tried)) return { state, next };
       }
@@ -239,10 +312,12 @@ export class InProcess<S, A, C> implements Driver {
   }
 
   /** Runs one action on a new system. It appends the action's other combinations of choices to `variants`. */
-  private *attempt({ node, path, isKeyless }: Request, base: Instance<S>, action: Action, variants: Action[]): Waiting<Tried> {
+  private *attempt({ node, path, isKeyless }: Request, base: Instance, action: Action, variants: Action[]): Waiting<Attempt> {
+    let scheduler: Scheduler | undefined;
     try {
       const instance = this.adapter.copy === undefined ? yield* this.replay(node, path) : yield* this.copied(base);
-      const { effects, text } = yield* this.step(instance, action);
+      scheduler = instance.scheduler;
+      const effects = yield* this.step(instance, action);
       const given = choicesOf(action);
       const { options } = instance.around;
       const made = options.map((_, i) => given[i] ?? 0);
@@ -252,161 +327,137 @@ export class InProcess<S, A, C> implements Driver {
       return {
         action: made.length === 0 ? action : { ...action, [CHOICES]: made },
         seen: yield* this.observe(instance, effects, isKeyless),
-        text,
+        text: scheduler.text(),
+        move: scheduler.move,
       };
     } catch (error) {
-      return { action, seen: failure(error) };
+      return { action, seen: failure(error), text: scheduler?.text(), move: scheduler?.move };
     }
   }
 
-  private *copied(base: Instance<S>): Waiting<Instance<S>> {
-    const copy = { ...base, system: yield* this.perform(base.work, () => this.adapter.copy?.(base.system) ?? base.system, 'create') };
+  private *copied(base: Instance): Waiting<Instance> {
+    const copy = {
+      ...base,
+      scheduler: this.schedulerFor(() => base.around),
+      system: yield* this.waiter.perform(base.work, () => this.adapter.copy?.(base.system) ?? base.system, 'create'),
+    };
     this.alive.push(copy);
     if (this.keyOf(copy) === this.keyOf(base)) return copy;
     const where = firstDifference(this.snapshotOf(base), this.snapshotOf(copy)) ?? 'its key';
     throw new TlaError('config', `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`);
   }
 
-  private *replay(node: string | undefined, path: readonly Action[], isPatient: boolean = false): Waiting<Instance<S>> {
-    const { concurrency } = this.adapter;
-    const scheduler = concurrency === undefined ? undefined : new Scheduler(concurrency, this.currentTask);
-    const clock = this.adapter.clock && new Clock();
-    const around = new Surroundings(node ?? '', scheduler, clock);
+  private *replay(node: string | undefined, path: readonly Action[], isPatient: boolean = false): Waiting<Instance> {
+    const scheduler = this.schedulerFor(() => around);
+    const around: Surroundings = new Surroundings(node ?? '', scheduler);
     this.worlds.add(around.world);
     const excludesClock = EXCLUDE_CLOCK.find((option) => this.adapter[option] !== undefined);
-    const work = new Work(isPatient, clock, excludesClock);
+    const work = new Work(isPatient, this.scheduling.isVirtual ? scheduler.clock : undefined, excludesClock);
     // The code gets copies, because it may keep and change them.
-    const create = (): S | Promise<S> => this.adapter.create(fromJson(this.setting.constants), around.world);
+    const create = (): unknown => this.adapter.create(fromJson(this.setting.constants), around.world);
     const result = toJson(this.adapter.returns?.initial, '`returns.initial`');
-    const instance = { system: yield* this.perform(work, create, 'create'), around, scheduler, work, result };
+    const instance = { system: yield* this.waiter.perform(work, create, 'create'), around, scheduler, work, result };
     this.alive.push(instance);
     for (const action of path) yield* this.step(instance, action);
     return instance;
   }
 
-  private *step(instance: Instance<S>, action: Action): Waiting<{ readonly effects: Effects; readonly text: string | undefined }> {
+  private schedulerFor(around: () => Surroundings): Scheduler {
+    return new Scheduler(this.scheduling, this.context, this.seen, () => around().world.choose([false, true]));
+  }
+
+  /** Makes one move of the scheduler. */
+  private *step(instance: Instance, action: Action): Waiting<Effects> {
+    const { adapter, waiter } = this;
     const { system, around, scheduler, work } = instance;
-    const act = (): unknown => this.adapter.act(system, fromJson(action), around.world);
+    const { overlap, isVirtual } = this.scheduling;
+    const scheduled: Scheduled = {
+      act: (call) => dispatch(adapter, system, call, around.world),
+      hasCallbacks: () => work.hasTasks || work.clock?.hasStep === true,
+      lists: (call) => this.listed(instance)?.some((other) => JSON.stringify(other) === JSON.stringify(call)) ?? true,
+      key: () => this.keyOf(instance),
+    };
+    const own = adapter.handlers === undefined ? 'act' : 'the handler';
+    const caller = overlap === undefined || isVirtual ? own : 'A wrapped function';
     around.begin(choicesOf(action));
-    if (scheduler === undefined) {
-      const result = yield* this.perform(work, act, 'act');
-      if (this.adapter.returns !== undefined && result !== UNCHANGED) instance.result = toJson(result, 'The result of `act`');
-      return { effects: around.end(), text: undefined };
-    }
-    const text = yield* this.perform(work, () => scheduler.step(action, act), 'A wrapped function');
-    const effects = around.end();
-    const calls = scheduler.settle(() => this.keyOf(instance), effects.steps !== undefined);
-    return { effects: { ...effects, calls }, text };
+    yield* waiter.perform(work, () => scheduler.begin(action, scheduled), caller);
+    while (overlap === undefined && scheduler.awaitsTimer) yield* waiter.perform(work, () => scheduler.fireTimer(), caller);
+    const effects = scheduler.finish(around.end(), scheduled);
+    if (scheduler.result !== undefined) instance.result = scheduler.result;
+    for (const { type } of effects.waits ?? []) this.waited.add(type);
+    this.noteClock(instance);
+    return effects;
   }
 
-  /** Calls the code, and waits for its result and for the work that it has started. */
-  private *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
-    const made = this.tracker.run(work, code);
-    let result: T;
-    if (work.clock !== undefined) result = yield* this.untilIdle(work, made, what);
-    else result = isPromise(made) ? yield* this.inTime(made, what) : made;
-    // Closing often rejects the calls that still wait. That is no finding, so only the callbacks run.
-    if (what !== 'teardown') yield* this.tracker.settle(work, this.setting.timeout);
-    else if (work.hasTasks) yield* this.tracker.drain(work, this.setting.timeout, () => false);
-    if (what === 'teardown') work.failure = undefined;
-    return result;
-  }
-
-  /** With a virtual clock, a call that only a later action can end stays pending. If it fails then, that action fails. */
-  private *untilIdle<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
-    const call: { isOver?: true; value?: T; failure?: Work['failure'] } = {};
-    Promise.resolve(made).then(
-      (value) => Object.assign(call, { isOver: true, value }),
-      (error: unknown) => {
-        work.failure ??= { error };
-        Object.assign(call, { isOver: true, failure: { error } });
-      },
-    );
-    const needsResult = what === 'create' || what === 'read';
-    if (!(yield* this.tracker.drain(work, this.setting.timeout, (hasOpen) => !call.isOver && (hasOpen || needsResult))))
-      throw this.late(
-        what,
-        needsResult ? IF_LATE[what] : 'It waits for real I/O or a real timer, or its callbacks never end. Replace that part with a fake',
-      );
-    if (call.failure !== undefined) throw call.failure.error;
-    this.hasWaitingCall ||= what === 'act' && !call.isOver;
-    return typedAs(call.value);
+  private noteClock({ scheduler: { clock } }: Instance): void {
+    this.usesTimers ||= clock.hasHadTimer;
+    this.usesClock ||= clock.isUsed && this.scheduling.isVirtual;
+    if (this.usesClock) this.gap ??= VIRTUAL_CLOCK;
   }
 
   /** Calls a function of the binding that only looks at the system, so that it sees the system's time. */
-  private looking<T>({ work }: Instance<S>, code: () => T): T {
-    return work.clock === undefined ? code() : this.tracker.run(work, code);
+  private looking<T>({ work }: Instance, code: () => T): T {
+    return work.clock === undefined ? code() : this.waiter.tracker.run(work, code);
   }
 
-  private *observe(instance: Instance<S>, effects: Effects, isKeyless: boolean = false): Waiting<Observation> {
+  private listed(instance: Instance): readonly Action[] | undefined {
+    const { adapter, setting } = this;
+    const listed = adapter.actions && this.looking(instance, () => adapter.actions?.(instance.system, fromJson(setting.constants)));
+    const actions = listed && requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
+    for (const action of actions ?? []) requireHandler(adapter, action);
+    return actions;
+  }
+
+  private *observe(instance: Instance, effects: Effects, isKeyless: boolean = false): Waiting<Observation> {
     const { adapter, setting } = this;
     const { system, around, scheduler, work } = instance;
+    const { returns } = adapter;
     // The key comes first, because a replay does not call `read`.
     const key = isKeyless ? undefined : this.keyOf(instance);
-    let read = this.looking(instance, () => adapter.read(system));
-    if (isPromise(read)) read = yield* work.clock === undefined ? this.inTime(read, 'read') : this.untilIdle(work, read, 'read');
+    // The variables are not compared while calls overlap, and `read` may need a lock that one of them holds.
+    let read = scheduler.isBusy && this.scheduling.isVirtual ? {} : this.looking(instance, () => adapter.read(system));
+    if (isPromise(read)) read = yield* this.waiter.resultOf<object>(work, read, 'read');
     const result = 'The result of `read`';
     const own = this.looking(instance, () => requireFields(toJson(read, result), result));
-    const variables = adapter.returns === undefined ? own : withResult(own, adapter.returns, instance.result);
-    const listed = this.looking(instance, () => adapter.actions?.(system, fromJson(setting.constants)));
-    const actions = listed && requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
+    const variables = returns === undefined ? own : withResult(own, returns, instance.result);
+    const actions = this.listed(instance);
+    this.noteClock(instance);
     this.gap ??= around.gap;
-    if (scheduler === undefined) return { ...effects, variables, key, actions };
+    if (this.scheduling.overlap === undefined) return { ...effects, variables, key, actions };
     return {
       ...effects,
-      variables,
+      variables: returns === undefined ? variables : withoutResult(variables, returns),
       key: `${key} ${scheduler.key()}`,
-      actions: scheduler.actions(actions ?? setting.actions),
+      actions: scheduler.moves(actions ?? setting.actions),
       isBusy: scheduler.isBusy,
+      hasRoomForPair: scheduler.room >= 2,
     };
   }
 
-  private keyOf(instance: Instance<S>): string {
+  private keyOf(instance: Instance): string {
+    const { scheduler, work } = instance;
+    const { isUnprovable } = this;
     const isOwn = this.adapter.key !== undefined;
     const state = isOwn ? this.looking(instance, () => this.adapter.key?.(instance.system)) : instance.system;
     if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
-    const { clock } = instance.work;
-    const delays = clock?.pending().map(({ due }) => due - clock.now) ?? [];
-    const timers = delays.join();
-    if (typeof state === 'string') return digest(state) + timers;
-    const { key, gap } = structuralKey(state, (x) => this.unwrap(instance, x));
+    const timers = scheduler.isBusy && this.scheduling.firesTimers ? '' : (work.clock?.key() ?? '');
+    const pending = isOwn || this.adapter.handlers === undefined ? timers : timers + scheduler.waitingKey();
+    if (typeof state === 'string') return digest(state) + pending;
+    const { key, gap } = structuralKey(state, this.unwrap, isUnprovable && !isOwn && instance.around.world.node === '');
     this.gap ??= gap && `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
     this.isKeyPartial ||= !isOwn && gap !== undefined;
-    return key + timers;
+    return key + pending;
   }
 
-  private unwrap({ scheduler }: Instance<S>, x: object): unknown {
+  private readonly unwrap = (x: object): unknown => {
     if (x instanceof Timer) return 'timer';
-    return this.worlds.has(x) ? 'world' : (scheduler?.targets.get(x) ?? x);
-  }
-
-  private late(what: Caller, advice: string): Error {
-    const text = `${what} did not return within the binding's \`timeout\` of ${this.setting.timeout} s. ${advice}`;
-    return what === 'act' || what === 'create' ? new Stuck(text) : new TlaError('config', text);
-  }
-
-  private *inTime<T>(promise: PromiseLike<T>, what: Caller): Waiting<T> {
-    let timer: NodeJS.Timeout | undefined;
-    const limit = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(this.late(what, IF_LATE[what])), this.setting.timeout * 1000);
-    });
-    try {
-      return yield* awaited(Promise.race([promise, limit]));
-    } finally {
-      clearTimeout(timer);
-    }
-  }
+    return this.worlds.has(x) ? 'world' : (wrapperTargets.get(x) ?? x);
+  };
 }
-
-class Stuck extends Error {}
 
 /** The check ends at an action that is stuck, and each further one could cost another time limit. */
 function isStuck({ seen }: Tried): boolean {
   return isFailure(seen) && seen.cause instanceof Stuck;
-}
-
-function isPromise<T>(x: T | PromiseLike<T>): x is PromiseLike<T> {
-  return typeof x === 'object' && x !== null && 'then' in x && typeof x.then === 'function';
 }
 
 function choicesOf(action: Action): readonly number[] {

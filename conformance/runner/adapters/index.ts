@@ -1,9 +1,11 @@
 /** Bindings for live systems: objects with state, async code, and programs in other languages. */
+
+export type { Adapter, HandlerAdapter, Handlers } from './adapter.ts';
 export { type Command, type LiveBinding, type LiveOptions, liveBinding } from './binding.ts';
+export type { Calls, StatusNames } from './calls.ts';
 export type { Action, Json } from './contract.ts';
-export type { Adapter } from './in-process.ts';
 export { type Returns, UNCHANGED } from './returns.ts';
-export type { Awaitable } from './scheduler.ts';
 export { type TraceBinding, type TraceOptions, traceBinding } from './trace-binding.ts';
 export type { Network } from './variables.ts';
 export type { ReportedStep, World } from './world.ts';
+export type { Awaitable } from './wrap.ts';

@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { types } from 'node:util';
+import { getOrCompute } from '../../support/index.ts';
 import { hasFieldsElsewhere, hasPrivateFields, type NamedValues, privateFields } from './debugger.ts';
 
 export interface Key {
@@ -15,8 +16,9 @@ export interface Key {
 /** Returns what an object stands for, if it belongs to the runner. */
 export type Unwrap = (x: object) => unknown;
 
-export function structuralKey(system: unknown, unwrap: Unwrap): Key {
-  const fast = new Outline(system, unwrap);
+/** @param isQuick true to leave out `#private` fields, which take far longer to read than all others */
+export function structuralKey(system: unknown, unwrap: Unwrap, isQuick: boolean = false): Key {
+  const fast = new Outline(system, unwrap, undefined, isQuick);
   return { key: digest(fast.parts.join()), gap: fast.gap };
 }
 
@@ -59,11 +61,13 @@ class Outline {
   gap: string | undefined;
   private readonly unwrap: Unwrap;
   private readonly hidden: Hidden | undefined;
+  private readonly isQuick: boolean;
   readonly numbers: Map<object, number> = new Map();
   /** A queue instead of recursion, because a linked list may be long. */
   readonly queue: Place[] = [];
 
-  constructor(system: unknown, unwrap: Unwrap, hidden?: Hidden) {
+  constructor(system: unknown, unwrap: Unwrap, hidden?: Hidden, isQuick: boolean = false) {
+    this.isQuick = isQuick;
     this.unwrap = unwrap;
     this.hidden = hidden;
     this.queue.push({ value: system, parent: undefined, name: '' });
@@ -89,6 +93,8 @@ class Outline {
     const prototype: object | null = Object.getPrototypeOf(x);
     if (prototype !== null && !Object.hasOwn(prototype, 'constructor'))
       this.unseen(place, 'an object that inherits from another object', '');
+    const base = prototype === null ? undefined : opaqueBase(prototype);
+    if (base !== undefined) this.unseen(place, `an object of the built-in class ${base}`, '');
     return `${this.contents(x, place)}{${this.fields(x, place)}}`;
   }
 
@@ -103,6 +109,10 @@ class Outline {
       }
       return `${name} ${x.size}`;
     }
+    // The other bytes cannot be part of the key, because Node cuts small buffers from one pool.
+    if (types.isTypedArray(x) && x.byteLength < x.buffer.byteLength) this.unseen(parent, 'a view of a part of a buffer', '');
+    // Two views of one buffer differ from views of two equal buffers.
+    else if (types.isTypedArray(x)) this.queue.push({ value: x.buffer, parent, name: 'buffer' });
     if (types.isDate(x)) return `Date ${x.getTime()}`;
     if (types.isRegExp(x)) return String(x);
     if (types.isAnyArrayBuffer(x)) return `${name} ${Buffer.from(x).toString('hex')}`;
@@ -118,8 +128,8 @@ class Outline {
     }
     if (hasFieldsElsewhere(x)) this.unseen(parent, 'an object that seems to keep fields in a WeakMap', '');
     if (hasPrivateFields(x)) {
-      const found = privateFields(x);
-      if (found === undefined) this.unseen(parent, 'an object whose private fields cannot be read', '');
+      const found = this.isQuick ? undefined : privateFields(x);
+      if (found === undefined) this.unseen(parent, `an object whose private fields ${this.isQuick ? 'were not' : 'cannot be'} read`, '');
       for (const [name, value] of found ?? []) this.queue.push({ value, parent, name });
     }
     return JSON.stringify(names.map(String));
@@ -136,6 +146,19 @@ function isOpaque(x: object, kind: string): boolean {
   if (READABLE.has(kind) || types.isTypedArray(x)) return false;
   const maker: unknown = Object.getPrototypeOf(x)?.constructor;
   return types.isPromise(x) || typeof maker !== 'function' || isNative(maker);
+}
+
+const opaqueBases: WeakMap<object, { readonly name: string | undefined }> = new WeakMap();
+
+/** Names a built-in class that hides state in the objects with this prototype, as in `class Registry extends WeakMap`. */
+function opaqueBase(prototype: object): string | undefined {
+  return getOrCompute(opaqueBases, prototype, () => {
+    const maker: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+    const parent: object | null = Object.getPrototypeOf(prototype);
+    const isBuiltIn = typeof maker === 'function' && !types.isProxy(maker) && isNative(maker);
+    if (!isBuiltIn) return { name: parent === null ? undefined : opaqueBase(parent) };
+    return { name: READABLE.has(maker.name) || /(Array|Error)$/.test(maker.name) ? undefined : maker.name };
+  }).name;
 }
 
 export function isNative(f: object): boolean {

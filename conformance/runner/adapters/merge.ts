@@ -17,11 +17,14 @@ export const VARIANTS = 8;
 interface MergeOptions {
   readonly detectsGrowth: boolean;
   readonly isSplit: boolean;
-  readonly variants: number | undefined;
+  variants(): number | undefined;
   readonly advice: Advice;
 }
 
 export class Merger {
+  /** Set once the limit on variants has merged two states with different keys. */
+  hasDropped = false;
+  private readonly busy: Map<string, Local> = new Map();
   private readonly variables: Variables;
   private readonly options: MergeOptions;
   /** The states with the same node and values, by their keys. */
@@ -32,22 +35,32 @@ export class Merger {
     this.options = options;
   }
 
-  /** Returns the first state with this key and these values. @throws Unfinished */
-  merge(local: Local, state: State): Local {
-    const { detectsGrowth, isSplit, variants, advice } = this.options;
+  /** Returns the first state with this key and these values. @param states one state, or several after a race @throws Unfinished */
+  merge(local: Local, states: readonly State[]): Local {
+    const { detectsGrowth, isSplit, advice } = this.options;
+    const variants = this.options.variants();
+    const [state = []] = states;
     if (detectsGrowth && local.depth > MAX_DEPTH)
       throw new Unfinished(
         `a shortest path has more than ${MAX_DEPTH} steps`,
         'Bound the model with a CONSTRAINT, or set --max-states if it is finite',
       );
+    if (local.seen.isBusy === true && isSplit) {
+      const first = getOrCompute(this.busy, `${local.apart} ${local.seen.key} ${states.join(' ')}`, () => local);
+      if (first !== local && local.own === undefined) local.same ??= first;
+    }
     if (local.values !== undefined || local.seen.isBusy === true) return merged(local);
     local.values = this.variables.partOf(state, local.node);
-    const identity = `${local.node} ${(isSplit ? state : local.values).join()}`;
+    const identity = `${local.node} ${(isSplit ? states : local.values).join(' ')}`;
     const group = getOrCompute(this.groups, identity, () => new Map());
     const key = `${local.apart} ${local.seen.key ?? ''}`;
     local.same = group.get(key);
-    if (local.apart < 0 && group.size >= (variants ?? Infinity)) local.same ??= group.values().next().value;
+    if (local.same === undefined && local.apart < 0 && group.size >= (variants ?? Infinity)) {
+      local.same = group.values().next().value;
+      this.hasDropped = true;
+    }
     if (local.same !== undefined) return local.same;
+    local.isVariant = variants !== undefined && (group.size > 0 || states.length > 1);
     group.set(key, local);
     if (detectsGrowth && variants === undefined && group.size >= MAX_KEYS_ON_PATH) requireBound(local, group, advice);
     return local;

@@ -3,15 +3,20 @@
  * messages sent so far, and the values of the specification's variables. An action is a recorded edge.
  */
 import type { Model as CodeModel } from '../../../src/core/index.ts';
-import { compileProgram, type Program, plainLayout, TlaError } from '../../checker/index.ts';
+import { type ActionLabel, compileProgram, type Program, plainLayout, TlaError } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
 import { atOnce, begun, type Waiting } from '../compare/waiting.ts';
 import { type Action, CHOICES, type Driver, type Failure, type Setting } from './contract.ts';
 import { type Advice, type Edge, Graph, type Local, type Message, merged, type Route, type Wanted } from './graph.ts';
-import { Merger } from './merge.ts';
-import { NO_STEPS, type Run, type State, Steps } from './steps.ts';
+import { Merger, VARIANTS } from './merge.ts';
+import { MAX_MOVES, MovePlan } from './moves.ts';
+import { callerLabels, type HandlerNames, handlerLabels, isEmpty } from './names.ts';
+import { groupMessage, IN_A_RACE, lostCallNote } from './race-report.ts';
+import { type Returns, resultTest, resultVariable } from './returns.ts';
+import { distinct, joined, NO_STEPS, type ResultTest, type Run, type State, Steps } from './steps.ts';
+import { toJson } from './to-json.ts';
 import { Values } from './values.ts';
 import { type Network, Variables } from './variables.ts';
 
@@ -24,6 +29,16 @@ export interface Description {
   readonly deviations: readonly string[];
   /** True if the runner chooses the order in which awaited calls complete. */
   readonly hasRaces: boolean;
+  /** With `hasRaces`, the number of calls that may overlap. */
+  readonly concurrency?: number | undefined;
+  /** The same system with overlapping calls. It is searched after this one, if the code turns out to be async. */
+  readonly races?: Description | undefined;
+  readonly lateTimers?: number | undefined;
+  readonly neverOverlap?: readonly (readonly string[])[] | undefined;
+  readonly returns?: Returns | undefined;
+  readonly handlers?: HandlerNames | undefined;
+  /** Without handlers, true if an action keeps its own name where the checker names it after a helper. */
+  readonly namesCallers?: boolean | undefined;
   /** Set if a replay runs only the steps of its traces. */
   readonly replay?: 'recorded' | undefined;
   /** The most keys to explore for each state of the specification. Keys then need not repeat in a replay. */
@@ -42,6 +57,10 @@ export interface ModelOptions {
   readonly isSplit?: boolean;
   /** Lifts the limit on variants, for walks and traces, which end without it. */
   readonly keepsAllKeys?: boolean;
+  /** True for random walks, which see only a part of the graph. */
+  readonly isWalk?: boolean;
+  /** Lifts the budget of the search for races, because another limit ends it. */
+  readonly triesAllRaces?: boolean;
 }
 
 /** A state of the whole system. */
@@ -50,6 +69,12 @@ export interface Global {
   /** Sorted by id. */
   readonly messages: readonly Message[];
   readonly state: State;
+  /**
+   * Set if several serial orders explain a race, and differ in variables that `read` leaves out. For example, two clients that join a hidden
+   * queue may be in either order. Guessing could blame correct code, so all of these runs go on until later actions leave only one.
+   * `state` stays where they began, and the runner sees no step until then.
+   */
+  readonly open?: readonly Run[] | undefined;
   /** The state and the action that first led here. */
   readonly via: readonly [Global, Edge] | undefined;
 }
@@ -66,6 +91,9 @@ export interface Move {
 /** The actions of this many states run at once, which saves round trips to a child process. */
 const BATCH = 128;
 
+/** A race is followed for this many steps while its order is open. A hidden history may never reveal the order. */
+const MAX_OPEN_STEPS = 8;
+
 const NAME_IT = "use the specification's names for the action and its fields, or report the step and its values with `world.took`";
 
 const REFUSED: Move = { to: undefined, steps: NO_STEPS };
@@ -79,6 +107,8 @@ export class LiveModel implements Running<number, Edge> {
   readonly values: Values;
   readonly variables: Variables;
   readonly steps: Steps;
+  readonly labels: readonly ActionLabel[];
+  readonly plan: MovePlan;
   readonly globals: Global[] = [];
   /** Whether the code has reported steps, and whether it has reported owed steps. */
   readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
@@ -86,7 +116,9 @@ export class LiveModel implements Running<number, Edge> {
   uncompared: string | undefined;
   /** The actions and parameters that were allowed to match anything. */
   private readonly wildcards: Set<string> = new Set();
-  private readonly merger: Merger;
+  readonly merger: Merger;
+  private readonly hasResult: ResultTest | undefined;
+  private readonly visited: Set<number> = new Set();
   private readonly ids: Map<string, number> = new Map();
   /** The runner asks about the same state several times in a row. */
   private last: { readonly state: number; readonly moves: Map<Edge, Move> } = { state: -1, moves: new Map() };
@@ -99,30 +131,45 @@ export class LiveModel implements Running<number, Edge> {
   /** @throws TlaError */
   constructor(program: Program, description: Description, options: ModelOptions) {
     const { root, detectsGrowth = false, apart = [] } = options;
-    const { variants } = description;
-    const isSplit = options.isSplit === true || variants !== undefined;
+    const { handlers, hasRaces, network } = description;
+    const returns = hasRaces ? description.returns : undefined;
+    const isSplit = options.isSplit === true || description.variants !== undefined || (handlers !== undefined && network === undefined);
     const { model } = program;
     this.description = description;
     this.values = new Values(model);
-    this.variables = new Variables(model, this.values, description.network);
+    this.variables = new Variables(model, this.values, network, returns && resultVariable(returns));
+    this.hasResult = returns && resultTest(returns, this.variables.result, this.values);
+    this.labels = labelsFor(program, description);
+    this.plan = new MovePlan(handlers === undefined || options.triesAllRaces ? Infinity : MAX_MOVES, options.isWalk === true);
     // The search for an explanation must not count towards the coverage of guards.
-    this.steps = new Steps(program.guardCounts === undefined ? program : compileProgram(model, plainLayout(model.module)), this.values);
+    this.steps = new Steps(
+      program.guardCounts === undefined ? program : compileProgram(model, plainLayout(model.module)),
+      this.values,
+      this.labels,
+    );
     const advice = adviceFor(description);
-    this.merger = new Merger(this.variables, { detectsGrowth, isSplit, variants: options.keepsAllKeys ? undefined : variants, advice });
+    this.merger = new Merger(this.variables, {
+      detectsGrowth,
+      isSplit,
+      variants: () => (options.keepsAllKeys ? undefined : this.variants),
+      advice,
+    });
     this.constants = this.values.constants();
-    const actions = this.steps.all.map((step) => step.action);
+    const offered = this.steps.all.filter(({ instances }) => !handlers || !instances.every((i) => isEmpty(program.instances[i])));
+    const actions = offered.map((step) => step.action);
     const { nodes } = this.variables;
     const ofNode = nodes.map((node) => actions.filter((action) => node === undefined || String(Object.values(action)[1]) === node));
     this.graph = new Graph({
       driver: description.driver({ constants: this.constants, actions, root, timeout: description.timeout }),
       nodes,
       actions: (node) => ofNode[node] ?? [],
+      select: (local, moves, spent) => (hasRaces ? this.plan.select(local, moves, spent) : moves),
       validate: (seen) => this.variables.validate(seen),
       fits: (variables, { values, seen }) =>
         values === undefined ? JSON.stringify(variables) === JSON.stringify(seen.variables) : this.variables.fit(variables, values),
       apart,
       isSplit,
-      keysRepeat: variants === undefined,
+      keysRepeat: () => this.variants === undefined,
       advice,
     });
     if (description.relation === 'identical') for (const name of this.steps.names) this.register(name);
@@ -132,6 +179,12 @@ export class LiveModel implements Running<number, Edge> {
       actions: this.table,
       owed: (edge, to) => this.owed(edge, to),
     };
+  }
+
+  /** The most keys to explore for each state of the specification. A binding with handlers gets a limit once no proof is possible. */
+  get variants(): number | undefined {
+    const { variants, network } = this.description;
+    return variants ?? (this.graph.options.driver.isUnprovable && network === undefined ? VARIANTS : undefined);
   }
 
   /** True if the code chooses its own steps and owes none, so that a skipped step would go unnoticed. */
@@ -167,7 +220,9 @@ export class LiveModel implements Running<number, Edge> {
     if (ahead !== undefined) yield* ahead;
     const [first] = states;
     if (first === undefined) return;
-    if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, BATCH)));
+    // In this process a batch saves nothing, and would run many states beyond a difference.
+    const batch = this.description.handlers === undefined ? BATCH : 1;
+    if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, batch)));
     // After a crash, the driver may not have reached all nodes of the first state.
     while (!this.isPrepared(first)) yield* graph.expand(this.missing([first]));
     // A child process works on the next batch while the runner compares this one.
@@ -181,7 +236,13 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   isBusy(s: number): boolean {
-    return this.at(s).locals.some(({ seen }) => seen.isBusy === true);
+    const { locals, open } = this.at(s);
+    return open !== undefined || locals.some(({ seen }) => seen.isBusy === true);
+  }
+
+  /** True if the runner has compared the sides in this state. */
+  isVisited(s: number): boolean {
+    return this.visited.has(s);
   }
 
   private missing(states: readonly number[]): readonly Wanted[] {
@@ -200,6 +261,34 @@ export class LiveModel implements Running<number, Edge> {
     return this.graph.text(edge);
   }
 
+  detailedText(edge: Edge): string | undefined {
+    return edge.text;
+  }
+
+  reworded(message: string, s: number, edge: Edge): string {
+    const { hasRaces, handlers } = this.description;
+    const { failure, calls = [] } = edge;
+    const isOfGroup = failure === undefined && calls.length > 0 && this.move(s, edge).allowed !== undefined;
+    const text = (isOfGroup ? groupMessage(calls, this.wouldExplain(s, edge, calls)) : undefined) ?? message;
+    return hasRaces && handlers !== undefined ? IN_A_RACE + text : text;
+  }
+
+  /** Advice for a difference at the end of a race. @param step the text of the action that differs */
+  raceNote(s: number, step: string): string | undefined {
+    const edge = this.actions(s).find((one) => one.calls !== undefined && this.text(one) === step);
+    return edge?.calls && lostCallNote(edge.calls, (calls) => this.wouldExplain(s, edge, calls));
+  }
+
+  /** True if these calls would explain the variables after an action, whatever they have returned. */
+  private wouldExplain(s: number, edge: Edge, calls: Edge['calls']): boolean {
+    const from = this.at(s);
+    const { to } = edge;
+    return (
+      to !== undefined &&
+      this.runsFrom(from, { ...edge, calls }, undefined).some(({ state }) => this.variables.describes(state, from.state, to, []))
+    );
+  }
+
   close(): void {
     this.graph.options.driver.close();
   }
@@ -213,6 +302,7 @@ export class LiveModel implements Running<number, Edge> {
     atOnce(graph.start());
     if (graph.failure !== undefined) throw errorOf(graph.failure);
     const all = this.steps.initialStates().map((state) => ({ state, steps: NO_STEPS }));
+    const initial = { result: toJson(this.description.returns?.initial, '`returns.initial`') };
     const fitting = all.filter(
       ({ state }) =>
         variables.withOnly(state, []).every((value, i) => value === state[i]) &&
@@ -220,15 +310,18 @@ export class LiveModel implements Running<number, Edge> {
     );
     const [first] = all;
     if (first === undefined) throw new TlaError('config', 'The specification has no initial state');
+    const starts = fitting.filter(({ state }) => this.hasResult?.(initial, state, state) !== false);
+    if (starts.length === 0 && fitting.length > 0) throw new TlaError('config', '`returns.initial` is not the value that Init gives');
     const state =
-      this.only(fitting, 'Init')?.state ??
+      this.only(starts, 'Init')?.state ??
       graph.roots.reduce((built, root) => variables.converted(built, built, root, []), variables.withOnly(first.state, []));
-    return [this.idOf({ locals: graph.roots.map((root) => this.merger.merge(root, state)), messages: [], state, via: undefined })];
+    return [this.idOf({ locals: graph.roots.map((root) => this.merger.merge(root, [state])), messages: [], state, via: undefined })];
   }
 
   private actions(s: number): readonly Edge[] {
     if (!this.isPrepared(s)) atOnce(this.prepare([s]));
     const { locals, messages } = this.at(s);
+    this.visited.add(s);
     const edges: Edge[] = [];
     for (const local of locals) for (const edge of local.own ?? []) edges.push(edge);
     for (const message of messages) for (const edge of locals[message.node]?.received?.get(message) ?? []) edges.push(edge);
@@ -265,12 +358,14 @@ export class LiveModel implements Running<number, Edge> {
     // Most deliveries repeat an earlier one. Their owed steps are still tested.
     if (isSame && (edge.received !== undefined || (edge.steps !== undefined && this.variables.hasNetwork))) return REFUSED;
     const stay: Run = { steps: NO_STEPS, state: from.state };
-    if (to.seen.isBusy === true && edge.steps === undefined) return this.arrive(from, edge, to, sent, stay);
+    if (to.seen.isBusy === true && edge.steps === undefined) return this.arrive(from, edge, to, sent, stay, from.open);
     const fits = ({ state }: Run): boolean => this.variables.describes(state, from.state, to, sent);
     const isOwn = edge.steps === undefined && edge.calls === undefined && !this.steps.defines(edge.type);
     if (isOwn && fits(stay)) return this.arrive(from, edge, to, sent, stay);
-    const allowed = this.runsOf(from.state, edge);
-    const run = this.only(allowed.filter(fits), edge);
+    const allowed = this.runsFrom(from, edge, this.hasResult);
+    const fitting = allowed.filter(fits);
+    if (fitting.length > 1 && (from.open !== undefined || (edge.calls?.length ?? 0) > 1)) return this.leaveOpen(from, edge, to, fitting);
+    const run = this.only(fitting, edge);
     if (run !== undefined) {
       this.noteLimits(edge, run, allowed.length);
       return this.arrive(from, edge, to, sent, run);
@@ -278,10 +373,31 @@ export class LiveModel implements Running<number, Edge> {
     // The runner reports this refusal when it finds that only the specification takes the step. Another choice or action could hide that.
     const isAlone = !(CHOICES in edge.action) && edge.from.own?.every(({ action }) => this.steps.isPlain(action)) === true;
     if (this.description.relation === 'identical' && isAlone && fits(stay)) return { ...this.arrive(from, edge, to, sent, stay), allowed };
-    const nearest = this.nearest(allowed, from.state, to, sent);
+    const nearest = this.nearest(this.hasResult ? this.runsFrom(from, edge, undefined) : allowed, from.state, to, sent);
     const state = this.variables.converted(nearest?.state ?? from.state, from.state, to, sent);
     const steps = nearest === undefined || nearest.steps.length === 0 || isOwn ? this.claimOf(edge) : nearest.steps;
-    return { ...this.arrive(from, edge, to, sent, { steps, state }), allowed };
+    const move = this.arrive(from, edge, to, sent, { steps, state });
+    // A wrong result may change nothing, but must not pass as a refusal.
+    return { ...move, to: move.to ?? (edge.calls && this.idOf(from)), allowed };
+  }
+
+  /** Keeps all explanations of a race; see `Global.open`. */
+  private leaveOpen(from: Global, edge: Edge, to: Local, runs: readonly Run[]): Move {
+    for (const run of runs) this.noteLimits(edge, run, runs.length);
+    // The code may be beyond the constraints, where the runner stops.
+    const beyond = runs.find(({ state }) => !this.steps.isWithin(state));
+    if (beyond !== undefined) return this.arrive(from, edge, to, [], beyond);
+    if (runs.some(({ steps }) => steps.length > MAX_OPEN_STEPS)) {
+      this.wildcards.add(`a race whose order \`read\` does not show was followed for only ${MAX_OPEN_STEPS} steps`);
+      return REFUSED;
+    }
+    const sorted = runs.toSorted((a, b) => (a.state.join() < b.state.join() ? -1 : 1));
+    return this.arrive(from, edge, to, [], { steps: NO_STEPS, state: from.state }, sorted);
+  }
+
+  private runsFrom({ state, open }: Global, edge: Edge, hasResult: ResultTest | undefined): readonly Run[] {
+    if (open === undefined) return this.runsOf(state, edge, hasResult);
+    return distinct(open.flatMap((run) => this.runsOf(run.state, edge, hasResult).map((next) => joined(run, next))));
   }
 
   private noteLimits({ action, steps, calls }: Edge, run: Run, results: number): void {
@@ -295,12 +411,12 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   /** What the specification allows for an action. @throws TlaError */
-  private runsOf(state: State, { action, steps, owed, calls }: Edge): readonly Run[] {
+  private runsOf(state: State, { action, steps, owed, calls }: Edge, hasResult?: ResultTest): readonly Run[] {
     if (this.description.relation === 'identical' && (steps !== undefined || owed !== undefined))
       throw new TlaError('config', "The code reports its steps, which needs relation: 'refines' in the binding");
     this.reported.steps ||= steps !== undefined || (calls === undefined && !this.steps.defines(action.type));
     if (steps !== undefined) return this.steps.inOrder(state, steps, action);
-    return calls === undefined ? this.steps.after(state, action) : this.steps.inAnyOrder(state, calls);
+    return calls === undefined ? this.steps.after(state, action) : this.steps.inAnyOrder(state, calls, hasResult);
   }
 
   /** The steps to name in a report if the specification cannot explain an action. */
@@ -330,17 +446,18 @@ export class LiveModel implements Running<number, Edge> {
     );
   }
 
-  private arrive(from: Global, edge: Edge, to: Local, sent: readonly Message[], { steps, state }: Run): Move {
-    const local = this.merger.merge(to, state);
-    if (steps.length === 0 && local === edge.from && sent.length === 0 && state === from.state) return REFUSED;
+  private arrive(from: Global, edge: Edge, to: Local, sent: readonly Message[], { steps, state }: Run, open?: readonly Run[]): Move {
+    const local = this.merger.merge(to, open?.map((run) => run.state) ?? [state]);
+    if (steps.length === 0 && local === edge.from && sent.length === 0 && state === from.state && open === from.open) return REFUSED;
     const messages = sent.length === 0 ? from.messages : [...from.messages, ...sent].sort((a, b) => a.id - b.id);
-    return { to: this.idOf({ locals: from.locals.with(local.node, local), messages, state, via: [from, edge] }), steps };
+    return { to: this.idOf({ locals: from.locals.with(local.node, local), messages, state, open, via: [from, edge] }), steps };
   }
 
   private idOf(global: Global): number {
     let identity = global.state.join();
     for (const { id } of global.locals) identity += ` ${id}`;
     for (const { id } of global.messages) identity += `;${id}`;
+    for (const { state } of global.open ?? []) identity += `|${state}`;
     return getOrCompute(this.ids, identity, () => this.globals.push(global) - 1);
   }
 
@@ -358,16 +475,24 @@ export class LiveModel implements Running<number, Edge> {
   }
 }
 
-/** Names only the options that the binding can have, because races exclude `clock` and `variants`, and a network excludes `variants`. */
-function adviceFor({ hasRaces, network }: Description): Advice {
+/** The name and parameters under which the code gets each action instance. @throws BindingError if the handlers do not fit */
+export function labelsFor(program: Program, { handlers, namesCallers }: Description): readonly ActionLabel[] {
+  if (handlers !== undefined) return handlerLabels(program, handlers);
+  return namesCallers ? callerLabels(program) : program.instances;
+}
+
+/** Names only the options that suit the binding. */
+function adviceFor({ hasRaces, network, handlers }: Description): Advice {
   const orVariants = hasRaces || network !== undefined ? '' : ', or set `variants: 8` to test only some of the keys';
   const time = hasRaces ? 'with `world.now` and `world.random`' : "in JavaScript, with `clock: 'virtual'`";
   const key = hasRaces
     ? 'The arguments and results of wrapped calls are part of the key, so use a random id or temporary path only inside a wrapped function'
     : "Set `clock: 'virtual'` if JavaScript code reads the time or random numbers";
   return {
-    otherKey: `${key}. Otherwise leave the field out of the \`key\`${orVariants}`,
-    otherResult: `Let the binding supply time and random numbers (${time}), and make all state anew in \`create\``,
+    otherKey: `${handlers ? 'Leave' : `${key}. Otherwise leave`} the field out of the \`key\`${orVariants}`,
+    otherResult: handlers
+      ? 'Make all state anew in `create`, and pass real I/O through `world.wrap`'
+      : `Let the binding supply time and random numbers (${time}), and make all state anew in \`create\``,
     endlessKeys: `Give the binding a \`key\` that leaves out what cannot affect behaviour${orVariants}, or set --max-states if the number is finite`,
   };
 }

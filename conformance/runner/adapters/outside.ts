@@ -1,6 +1,6 @@
 /**
  * Looks for state that the default key misses because no field leads to it: variables of modules and closures, static fields, and
- * entries of weak maps. It follows the names that `act` and the system's classes mention.
+ * entries of weak maps. It follows the names that the handlers or `act` and the system's classes mention.
  */
 import { createRequire } from 'node:module';
 import { types } from 'node:util';
@@ -45,9 +45,9 @@ export class Outside {
   }
 
   /** Returns a function that takes a snapshot of what is outside of this system. */
-  around(system: unknown, act: unknown, unwrap: Unwrap): () => Snapshot {
+  around(system: unknown, code: readonly unknown[], unwrap: Unwrap): () => Snapshot {
     const classes = objectsIn(system, unwrap).flatMap((x) => Object.getPrototypeOf(x)?.constructor ?? []);
-    const roots = new Set([act, ...classes]);
+    const roots = new Set([...code, ...classes]);
     return () => {
       let opened = 0;
       const objects = objectsIn(system, unwrap);

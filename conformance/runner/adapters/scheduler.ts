@@ -1,46 +1,69 @@
 /**
- * Lets the runner choose the order in which awaited calls complete. A wrapped call runs at one moment and returns at the same or a
- * later one, as with a remote database. Calls of `act` that overlap form a group, which is compared when all of them have returned.
+ * Decides when the code of one system runs. The search asks for one move at a time, and all promise callbacks run between two moves:
+ *
+ * - start a call, which is an action of the specification;
+ * - start two calls in one tick, so that their promise callbacks interleave;
+ * - let a wrapped call run, and return at once or in a later move, as a remote database does;
+ * - fire the next timer, unless the binding moves the time itself.
+ *
+ * Calls that overlap form a group. The group ends when the system is quiet, and must then match some serial order of its calls.
+ * Without `overlap`, only the first move exists: wrapped calls and awaited timers complete within it, so each call is a whole group.
+ *
+ * With a virtual clock, a system is quiet once no move but a new call could make progress, and a call that is still running waits for a
+ * later action. With real clocks, it is quiet once all calls have returned.
  */
 import type { AsyncLocalStorage } from 'node:async_hooks';
-import { setImmediate } from 'node:timers/promises';
-import { inspect } from 'node:util';
-import { truncate } from '../../support/index.ts';
-import { typedAs } from '../compare/cast.ts';
-import { type Action, BACKGROUND, type Call } from './contract.ts';
+import { TlaError } from '../../checker/index.ts';
+import { messageOf, truncate } from '../../support/index.ts';
+import { isNotWritten } from '../compare/binding.ts';
+import { Clock, type Timer } from './clock.ts';
+import { type Action, BACKGROUND, type Effects, type Json } from './contract.ts';
 import { actionText } from './graph.ts';
 import { digest } from './key.ts';
+import { callsOf, PENDING, PHASE } from './moves.ts';
+import { UNCHANGED } from './returns.ts';
 import { NEVER_RETURNS } from './stuck.ts';
+import { type Task, Tasks } from './tasks.ts';
+import { toJson } from './to-json.ts';
+import { isPromise } from './waiter.ts';
+import { valueText } from './wrap.ts';
 
-/** A function whose result must be awaited, or an object with such methods. */
-export type Awaitable<T> = T extends (...args: infer P) => infer R
-  ? (...args: P) => Promise<Awaited<R>>
-  : T extends Iterable<unknown> | Date
-    ? T
-    : { [K in keyof T]: Awaitable<T[K]> };
-
-/** One call of `act`. */
-export interface Task extends Call {
-  /** Its name in reports. */
-  readonly text: string;
-  isRunning: boolean;
-  /** What it has awaited so far. This stands for its local variables, which no key can see. */
-  readonly trail: Set<string>;
-  /** How often it has repeated an entry of its trail, as in a loop that retries. */
-  repeats: number;
+/** The settings of the scheduler for one search. */
+export interface Scheduling {
+  /** The number of calls that may overlap. If it is undefined, each call runs alone, and wrapped calls complete at once. */
+  readonly overlap: number | undefined;
+  /** True if the global timers and clocks are virtual. Only then can the scheduler tell that a call waits for a later action. */
+  readonly isVirtual: boolean;
+  /** True if the scheduler fires the timers, and false if only `world.advance` does. */
+  readonly firesTimers: boolean;
+  /** The milliseconds by which a timer may be late. */
+  readonly lateness: number | undefined;
+  readonly neverOverlap: readonly (readonly [string, string])[];
+  readonly comparesResults: boolean;
 }
 
-/** A wrapped call or a timer that has not completed. */
-interface Pending {
-  readonly id: number;
-  readonly text: string;
+/** Follows the code through its callbacks, to tell on whose behalf it runs. */
+export interface Context {
   readonly task: Task | undefined;
-  /** For a timer, the time at which it fires. */
-  readonly due: number | undefined;
-  /** The system's key when the call was made. */
-  madeIn: string | undefined;
+  /** Set inside the target of a wrapped call. */
+  readonly inside?: Held;
+}
+
+/** A wrapped call or a timer. */
+interface Awaited {
+  readonly task: Task | undefined;
+  /** The system's key after the move that made it. */
+  madeIn?: string;
+}
+
+/** A wrapped call that has not returned. */
+interface Held extends Awaited {
+  readonly text: string;
+  /** True if it was made while the time moved. The time then waits for it, or every later timer of that tick would be late. */
+  readonly pausesClock: boolean;
   run(): Promise<Result>;
-  result: Result | undefined;
+  isRunning?: boolean;
+  result?: Result;
 }
 
 interface Result {
@@ -48,206 +71,376 @@ interface Result {
   deliver(): void;
 }
 
-/** The field that marks an action as the completion of a pending call. Its value is the call's position. */
-const PENDING = '#pending';
-const PHASE = '#phase';
+/** The scheduler's view of a system. */
+export interface Scheduled {
+  act(action: Action): unknown;
+  /** True if the code has left callbacks that have yet to run. */
+  hasCallbacks(): boolean;
+  /** True if the binding would try this action now. */
+  lists(action: Action): boolean;
+  key(): string;
+}
 
-/** No call starts while this many timers are pending, or they could pile up without bound. */
+/** What the schedulers of a search have seen the code do. */
+export class Seen {
+  /** Set once a call has left something to run later, so that calls could overlap. */
+  isAsync = false;
+  hasFiredTimer = false;
+  /** The types of the actions that have moved the time, and of those that have returned a value. */
+  readonly ticks: Set<string> = new Set();
+  readonly returning: Set<string> = new Set();
+}
+
+/** With real clocks, no call starts while this many timers are pending, or they could pile up without bound. */
 const MAX_TIMERS = 6;
-
-/** Further repetitions count as a loop that changes nothing. Without this limit, code that polls would have infinitely many states. */
-const MAX_REPEATS = 3;
+/** With a virtual clock, at most this many timers of a group fire while a wrapped call is held. An interval could overtake it for ever. */
+const MAX_OVERTAKES = 3;
+/** A call that has not returned after this many timers counts as stuck. */
+const MAX_FIRED = 500;
 
 export class Scheduler {
-  /** The target of each wrapper. */
-  readonly targets: Map<object, object> = new Map();
-  private readonly concurrency: number;
-  private readonly currentTask: AsyncLocalStorage<Task>;
-  private tasks: Task[] = [];
-  private readonly pending: Pending[] = [];
-  private made = 0;
-  private time = 0;
+  readonly clock: Clock = new Clock();
+  readonly settings: Scheduling;
+  /** With `returns`, the result of the last call that had one. */
+  result: Json | undefined;
+  /** What the current move has done. `isVoid` is set if it turned out to be impossible. */
+  move: { started: Task[]; text?: () => string; isAsync?: boolean; movesTime?: true; isLate?: true; isVoid?: true } = { started: [] };
+  private readonly context: AsyncLocalStorage<Context>;
+  private readonly seen: Seen;
+  private readonly tasks: Tasks = new Tasks();
+  private readonly held: Held[] = [];
+  private readonly timers: Map<Timer, Awaited> = new Map();
+  private group: { fired: number; overtakes: number; isReported?: true } = { fired: 0, overtakes: 0 };
   private isTimeRead = false;
-  /** Outside of actions, as in `create` and `read`, wrapped calls run at once. */
-  private isInAction = false;
-  /** Set once the current group has reported its own steps. */
-  private isReported = false;
+  /** Outside of moves, as in `create` and `read`, wrapped calls run at once. */
+  private isInMove = false;
   private failure: { readonly error: unknown } | undefined;
 
-  /** @param currentTask finds the call of `act` that makes a wrapped call */
-  constructor(concurrency: number, currentTask: AsyncLocalStorage<Task>) {
-    this.currentTask = currentTask;
-    this.concurrency = concurrency;
+  /** @param choose makes the search try both answers */
+  constructor(settings: Scheduling, context: AsyncLocalStorage<Context>, seen: Seen, choose: () => boolean) {
+    const { overlap, lateness } = settings;
+    this.settings = settings;
+    this.context = context;
+    this.seen = seen;
+    if (overlap !== undefined) this.clock.onSet = (timer) => void this.timers.set(timer, { task: context.getStore()?.task });
+    // One delay for each move keeps the number of choices linear in the number of timers.
+    if (lateness !== undefined)
+      this.clock.lateness = () => {
+        if (!this.isInMove || this.move.isLate || !choose()) return 0;
+        this.move.isLate = true;
+        return lateness;
+      };
   }
 
   get isBusy(): boolean {
-    return this.tasks.some((task) => task.isRunning);
+    const { overlap, isVirtual } = this.settings;
+    if (overlap === undefined) return false;
+    return isVirtual ? this.held.some((call) => !call.isRunning) || this.awaitsTimer : this.tasks.running !== undefined;
   }
 
-  wrap<T extends object>(name: string, target: T): Awaitable<T> {
-    return typedAs(this.wrapped(name, target, undefined));
+  /** True if a running call may be waiting for a timer that the scheduler can fire. */
+  get awaitsTimer(): boolean {
+    return this.settings.firesTimers && this.clock.timers.size > 0 && this.tasks.running !== undefined;
   }
 
-  /** Also wraps nested objects, for clients such as `db.account.get()`. */
-  private wrapped(name: string, x: unknown, self: unknown): unknown {
-    if (typeof x === 'function') {
-      const wrapper = (...args: readonly unknown[]): unknown => this.call(name, args, () => Reflect.apply(x, self, args));
-      this.targets.set(wrapper, x);
-      return wrapper;
-    }
-    if (typeof x !== 'object' || x === null || (self !== undefined && Object.prototype.toString.call(x) !== '[object Object]')) return x;
-    // A proxy of the target itself could not replace the methods of a frozen object.
-    const wrapper = new Proxy({}, { get: (_, field) => this.wrapped(`${name}.${String(field)}`, Reflect.get(x, field), x) });
-    this.targets.set(wrapper, x);
-    return wrapper;
+  /** The number of further calls that may start now. */
+  get room(): number {
+    const { overlap = 1, isVirtual } = this.settings;
+    const { group } = this.tasks;
+    if (isVirtual) return overlap - group.filter((task) => !task.isBackground).length;
+    const unawaited = this.held.filter((call) => this.ownerOf(call) === undefined).length;
+    return this.clock.timers.size >= MAX_TIMERS ? 0 : overlap - Math.max(group.length, unawaited);
   }
 
-  private async call(name: string, args: readonly unknown[], perform: () => unknown): Promise<unknown> {
-    if (!this.isInAction) return perform();
+  /** The moves that are possible now, except for pairs: `own` if another call may start, and the completions. */
+  moves(own: readonly Action[]): readonly Action[] {
+    const move = (awaited: Awaited | undefined, at: number, phase: string): Action => ({
+      type: this.ownerOf(awaited)?.action.type ?? BACKGROUND,
+      [PENDING]: at,
+      [PHASE]: phase,
+    });
+    const completions = this.held.flatMap((call, i) =>
+      call.isRunning ? [] : (call.result === undefined ? ['return', 'run'] : ['return']).map((phase) => move(call, i, phase)),
+    );
+    const [timer] = this.settings.firesTimers ? this.clock.pending() : [];
+    if (timer !== undefined && (completions.length === 0 || this.group.overtakes < MAX_OVERTAKES))
+      completions.push(move(this.timers.get(timer), 0, 'fire'));
+    if (this.room <= 0) return completions;
+    // A race between different calls is easier to read, so it should be found first.
+    const started = this.tasks.group.map(({ action }) => actionText(action));
+    const isStarted = (action: Action): number => Number(started.length > 0 && started.includes(actionText(action)));
+    return [...own.filter((action) => this.mayJoin(action)).toSorted((a, b) => isStarted(a) - isStarted(b)), ...completions];
+  }
+
+  /** Begins a move. The caller waits for the result and for all callbacks, and then calls `finish`. @throws the code's error */
+  begin(action: Action, system: Scheduled): unknown {
+    const { overlap, isVirtual } = this.settings;
+    const at = action[PENDING];
+    this.isInMove = true;
+    this.move = { started: [] };
+    if (action[PHASE] === 'fire') return this.fireTimer();
+    if (typeof at === 'number') return this.complete(at, action[PHASE] === 'return');
+    const [first, second] = callsOf(action);
+    let ended = this.start(first, system);
+    if (second !== undefined && !(this.mayJoin(second) && system.lists(second))) this.move.isVoid = true;
+    else if (second !== undefined) ended = Promise.all([ended, this.startSecond(second, system)]);
+    return overlap === undefined || isVirtual ? ended : undefined;
+  }
+
+  private mayJoin({ type }: Action): boolean {
+    const isStarted = (other: string): boolean => this.tasks.group.some(({ action }) => action.type === other);
+    return !this.settings.neverOverlap.some(([a, b]) => (a === type && isStarted(b)) || (b === type && isStarted(a)));
+  }
+
+  /** Released bindings, which have real clocks, hold a call back without `world.skip`. It then returns at once, and changes nothing. */
+  private startSecond(action: Action, system: Scheduled): Promise<unknown> | undefined {
+    if (this.settings.isVirtual) return this.start(action, system);
+    const before = system.key();
+    const ended = this.start(action, system);
+    const task = this.currentTask();
+    if (system.key() === before)
+      queueMicrotask(() => {
+        task.isSkipped ||= !task.isRunning;
+      });
+    return ended;
+  }
+
+  /** @returns a promise for the end of the call, unless it has ended */
+  private start(action: Action, system: Scheduled): Promise<unknown> | undefined {
+    const { settings, seen, move } = this;
+    const task = this.tasks.add(action);
+    move.started.push(task);
+    task.isPending = true;
+    // A context slows down every promise, so it is set only where something reads it.
+    const made = settings.overlap === undefined ? system.act(action) : this.context.run({ task }, system.act, action);
+    move.isAsync = !move.movesTime && (isPromise(made) || system.hasCallbacks());
+    seen.isAsync ||= move.isAsync;
+    const end = (value: unknown): void => {
+      task.isPending = false;
+      if (value === UNCHANGED || (value === undefined && seen.ticks.has(action.type))) return;
+      if (settings.comparesResults) task.result = toJson(value, `The result of ${action.type}`);
+      else if (value !== undefined) seen.returning.add(action.type);
+    };
+    if (isPromise(made)) return this.watched(task, Promise.resolve(made).then(end));
+    task.isDetached = settings.isVirtual && move.isAsync && task.tracked === 0;
+    return void end(made);
+  }
+
+  /** Makes a call of `world.calls` a part of the current task. */
+  track(call: Promise<void>): void {
+    const task = this.currentTask();
+    const end = (): void => {
+      task.tracked -= 1;
+    };
+    task.tracked += 1;
+    void this.watched(task, call.then(end));
+  }
+
+  /** Only a call that joins another one is excused. Alone, it must take its step if that is enabled. */
+  skip(): void {
+    const task = this.isInMove ? this.currentTask() : undefined;
+    if (task !== undefined && task !== this.tasks.group[0]) task.isSkipped = true;
+  }
+
+  private currentTask(): Task {
+    const own = this.context.getStore()?.task;
+    return (own && this.tasks.group.includes(own) ? own : this.move.started.at(-1)) ?? this.tasks.background();
+  }
+
+  /** A rejection fails the move in which it happens. The report names the call that rejected, if the move's own text does not. */
+  private watched(task: Task, call: Promise<void>): Promise<void> {
+    return call.catch((error: unknown) => {
+      const [first, second] = this.move.started;
+      const isClear = (first === task && second === undefined) || error instanceof TlaError || isNotWritten(error);
+      task.isPending = false;
+      this.failure ??= { error: isClear ? error : new Error(`the call ${task.text} rejected: ${messageOf(error)}`, { cause: error }) };
+    });
+  }
+
+  /** Records steps for the serial order of the group. @returns false if they are to be compared at once instead */
+  took(steps: readonly Action[]): boolean {
+    if (this.settings.overlap === undefined || !this.settings.isVirtual || !this.isInMove) return false;
+    const task = this.currentTask();
+    task.steps = [...(task.steps ?? []), ...steps];
+    return true;
+  }
+
+  /** Holds a wrapped call until the search completes it. Calls that its target makes belong to it. */
+  async intercept(text: () => string, perform: () => unknown): Promise<unknown> {
+    const { task, inside } = this.context.getStore() ?? {};
+    this.seen.isAsync ||= this.isInMove;
+    if (this.settings.overlap === undefined || !this.isInMove || inside?.isRunning) return perform();
     return new Promise((resolve, reject) => {
-      this.add(`${name}(${args.map(valueText).join(', ')})`, undefined, async () => {
-        // Calls that the target makes belong to this one.
-        this.isInAction = false;
+      const run = async (): Promise<Result> => {
         try {
           const value = await perform();
           return { text: value === undefined ? 'returns' : `returns ${valueText(value)}`, deliver: () => resolve(value) };
         } catch (error) {
           return { text: `throws ${String(error)}`, deliver: () => reject(error) };
-        } finally {
-          this.isInAction = true;
         }
-      });
+      };
+      this.held.push({ text: text(), task, pausesClock: this.clock.isAdvancing, run });
+      this.pauseClock();
     });
   }
 
-  setTimeout(callback: () => void, milliseconds: number): number {
-    const result = { text: 'fires', deliver: callback };
-    return this.add(`a timer of ${milliseconds} ms`, this.time + Math.max(0, milliseconds || 0), async () => result);
+  private pauseClock(): void {
+    this.clock.isPaused = this.held.some((call) => call.pausesClock && !call.isRunning);
   }
 
-  clearTimeout(timer: number | undefined): void {
-    const at = this.pending.findIndex(({ id, due }) => id === timer && due !== undefined);
-    if (at >= 0) this.pending.splice(at, 1);
+  private async complete(at: number, returns: boolean): Promise<void> {
+    const { move } = this;
+    const call = this.held[at];
+    if (call === undefined) throw new Error('a call that was pending in an earlier run is missing');
+    const task = this.ownerOf(call) ?? this.tasks.background();
+    const hasRun = call.result !== undefined;
+    move.text = () => moveText(task, call.text, 'runs');
+    call.isRunning = true;
+    this.pauseClock();
+    const result = call.result ?? (await this.context.run({ task: call.task, inside: call }, call.run));
+    call.result = result;
+    call.isRunning = false;
+    if (returns) {
+      move.text = () => moveText(task, call.text, `${hasRun ? '' : 'runs and '}${result.text}`);
+      this.held.splice(this.held.indexOf(call), 1);
+      task.awaited(`${call.madeIn} ${call.text} ${result.text}`);
+      result.deliver();
+    }
+    this.pauseClock();
+  }
+
+  /** Fires the timer that is due first. @throws the code's error */
+  fireTimer(): void {
+    const { group, tasks, settings } = this;
+    const [timer] = this.clock.pending();
+    if (timer === undefined) throw new Error('a timer that was pending in an earlier run is missing');
+    if (settings.isVirtual && ++group.fired > MAX_FIRED) throw new Error(`${tasks.running?.text ?? 'a call'} ${STILL_RUNNING}`);
+    if (settings.isVirtual && this.held.some((call) => !call.isRunning)) group.overtakes += 1;
+    if (settings.overlap !== undefined) {
+      const origin = this.timers.get(timer);
+      const task = this.ownerOf(origin) ?? tasks.background();
+      task.awaited(`${origin?.madeIn} fires`);
+      this.move.text = () => moveText(task, `a timer of ${timer.delay} ms`, 'fires');
+    }
+    this.seen.hasFiredTimer = true;
+    this.clock.delay(timer);
+    this.clock.fire(timer);
+  }
+
+  /** `world.advance`, or `world.stall` if `isStalled`. @throws TlaError */
+  advance(milliseconds: number, isStalled: boolean): Promise<void> {
+    const { isVirtual, firesTimers } = this.settings;
+    if (!isVirtual || (firesTimers && this.isInMove))
+      throw new TlaError('config', `world.${isStalled ? 'stall' : 'advance'} needs \`clock: 'virtual'\` in the binding`);
+    if (this.isInMove) this.seen.ticks.add(this.currentTask().action.type);
+    this.move.movesTime = true;
+    return this.clock.advance(milliseconds, isStalled);
   }
 
   now(): number {
     this.isTimeRead = true;
-    return this.time;
+    this.clock.isUsed = true;
+    return this.clock.now;
   }
 
-  private add(text: string, due: number | undefined, run: Pending['run']): number {
-    this.made += 1;
-    this.pending.push({ id: this.made, text, task: this.currentTask.getStore(), due, madeIn: undefined, run, result: undefined });
-    return this.made;
+  /** The task whose code waits for a wrapped call or a timer. Undefined for work in the background. */
+  private ownerOf(awaited: Awaited | undefined): Task | undefined {
+    const task = awaited?.task;
+    return task && (task.isRunning || (this.settings.isVirtual && this.tasks.group.includes(task))) ? task : undefined;
   }
 
-  /** The actions that are possible now: the completions, and `own` if another call may start. */
-  actions(own: readonly Action[]): readonly Action[] {
-    const soonest = Math.min(...this.pending.map(({ due }) => due ?? Infinity));
-    const firstTimer = this.pending.find(({ due }) => due === soonest);
-    const completions = this.pending.flatMap((one, i) => {
-      const type = one.task?.isRunning === true ? one.task.action.type : BACKGROUND;
-      if (one.due !== undefined && one !== firstTimer) return [];
-      const phases = one.due === undefined && one.result === undefined ? ['return', 'run'] : ['return'];
-      return phases.map((phase) => ({ type, [PENDING]: i, [PHASE]: phase }));
-    });
-    const timers = this.pending.filter(({ due }) => due !== undefined).length;
-    const unawaited = this.pending.filter(({ due, task }) => due === undefined && task?.isRunning !== true).length;
-    if (Math.max(this.tasks.length, unawaited) >= this.concurrency || timers >= MAX_TIMERS) return completions;
-    // A race between different calls is easier to read, so it should be found first.
-    const isStarted = (action: Action): number => Number(this.tasks.some((task) => actionText(task.action) === actionText(action)));
-    return [...own.toSorted((a, b) => isStarted(a) - isStarted(b)), ...completions];
-  }
-
-  /** Starts a call or completes a pending one, and waits until nothing more can happen. @returns the text for reports @throws the code's error */
-  async step(action: Action, act: () => unknown): Promise<string> {
-    const at = action[PENDING];
-    this.isInAction = true;
-    try {
-      const taken = typeof at === 'number' ? await this.complete(at, action[PHASE] === 'return') : this.start(action, act);
-      await setImmediate();
-      const text = typeof taken === 'string' ? taken : `${taken.text}${taken.isRunning ? ' starts' : ''}`;
-      if (this.failure !== undefined) throw this.failure.error;
-      const stuck = this.pending.length === 0 ? this.tasks.find((task) => task.isRunning) : undefined;
-      if (stuck === undefined) return text;
-      throw new Error(`${stuck.text} ${NEVER_RETURNS}`);
-    } finally {
-      this.isInAction = false;
+  /** Ends a move. @returns its effects, with the group's calls if the system is quiet @throws the code's error */
+  finish(effects: Effects, system: Scheduled): Effects {
+    const { settings, tasks, move, held, clock } = this;
+    this.isInMove = false;
+    // No time passes within a tick. And steps that are compared at once would have to cover both calls.
+    if (move.started.length > 1 && (move.movesTime || effects.steps !== undefined)) move.isVoid = true;
+    if (this.failure !== undefined) throw this.failure.error;
+    this.seen.isAsync ||= settings.firesTimers && (clock.timers.size > 0 || this.seen.hasFiredTimer);
+    if (settings.overlap === undefined) {
+      if (settings.comparesResults) this.keepResult();
+      return { ...effects, ...this.closeGroup() };
     }
-  }
-
-  private start(action: Action, act: () => unknown): Task {
-    const task = this.join(action, true);
-    const fail = (error: unknown): void => {
-      this.failure ??= { error };
-    };
-    const end = (): void => {
-      task.isRunning = false;
-    };
-    void this.currentTask.run(task, async () => act()).then(end, fail);
-    return task;
-  }
-
-  private join(action: Action, isRunning: boolean): Task {
-    const after = this.tasks.flatMap((task, i) => (task.isRunning || task.action.type === BACKGROUND ? [] : [i]));
-    const twins = this.tasks.filter((task) => actionText(task.action) === actionText(action)).length;
-    const text = `${actionText(action)}${twins === 0 ? '' : ` #${twins + 1}`}`;
-    const task = { action, text, after: isRunning ? after : [], isRunning, trail: new Set<string>(), repeats: 0 };
-    this.tasks.push(task);
-    return task;
-  }
-
-  private async complete(at: number, returns: boolean): Promise<string> {
-    const one = this.pending[at];
-    if (one === undefined) throw new Error('a call that was pending in an earlier run is missing');
-    const task = one.task?.isRunning === true ? one.task : undefined;
-    if (task === undefined && !this.tasks.some(({ action }) => action.type === BACKGROUND)) this.join({ type: BACKGROUND }, false);
-    const text = `${task === undefined ? '' : `${task.text}: `}${truncate(one.text, 100)}`;
-    const hasRun = one.result !== undefined;
-    one.result ??= await one.run();
-    if (!returns) return `${text} runs`;
-    this.pending.splice(this.pending.indexOf(one), 1);
-    this.time = one.due ?? this.time;
-    const entry = `${one.madeIn} ${one.due === undefined ? one.text : ''} ${one.result.text}`;
-    if (task?.trail.has(entry) === true) task.repeats = Math.min(task.repeats + 1, MAX_REPEATS);
-    task?.trail.add(entry);
-    const { deliver } = one.result;
-    if (task === undefined) deliver();
-    else this.currentTask.run(task, deliver);
-    return `${text} ${hasRun || one.due !== undefined ? '' : 'runs and '}${truncate(one.result.text, 100)}`;
-  }
-
-  /** Ends a step. @param isReported true if the step reported its own steps @returns the group of calls, if its last call has returned */
-  settle(key: () => string, isReported: boolean): readonly Call[] | undefined {
-    const fresh = this.pending.filter((one) => one.madeIn === undefined);
-    const now = fresh.length === 0 ? '' : key();
+    const stuck = settings.isVirtual || held.length + clock.timers.size > 0 ? undefined : tasks.running;
+    if (stuck !== undefined) throw new Error(`${stuck.text} ${NEVER_RETURNS}`);
+    if (effects.steps !== undefined) this.group.isReported = true;
+    const owed = settings.isVirtual ? undefined : effects.owed;
+    if (!this.isBusy) return { ...effects, owed, calls: this.group.isReported ? [] : tasks.calls(), ...this.closeGroup() };
+    const fresh = this.pending().filter((one) => one.madeIn === undefined);
+    const now = fresh.length === 0 ? '' : system.key();
     for (const one of fresh) one.madeIn = now;
-    this.isReported ||= isReported;
-    if (this.isBusy) return undefined;
-    const calls = this.isReported ? [] : this.tasks.map(({ action, after }) => ({ action, after }));
-    this.tasks = [];
-    this.isReported = false;
-    return calls;
+    return { ...effects, owed };
+  }
+
+  private closeGroup(): Effects {
+    this.group = { fired: 0, overtakes: 0 };
+    return this.tasks.close();
+  }
+
+  private keepResult(): void {
+    const [first, ...others] = this.tasks.all.filter(({ result }) => result !== undefined);
+    if (first === undefined) return;
+    const other = others.find(({ result }) => JSON.stringify(result) !== JSON.stringify(first.result));
+    if (other !== undefined)
+      throw new TlaError('config', `${first.text} and ${other.text} return in one step, but \`returns\` holds one result. Use world.calls`);
+    this.result = first.result;
+  }
+
+  /** Describes the current move, unless the action's own text does. */
+  text(): string | undefined {
+    const { started, text, isLate } = this.move;
+    const [first, second] = started;
+    if (this.settings.overlap === undefined && !isLate) return undefined;
+    const late = isLate ? `, with a timer ${this.settings.lateness} ms late` : '';
+    if (first === undefined) return text && `${text()}${late}`;
+    if (second !== undefined) return `${first.text} and ${second.text} in one tick`;
+    return `${first.text}${first.isRunning && this.isBusy ? ' starts' : ''}${late}`;
+  }
+
+  /**
+   * Takes a step towards the end of the calls in progress, before the system is dropped. Their `finally` blocks may clear state that
+   * outlives the system, such as a module's table of running requests. @returns the step, or undefined if nothing is left to do
+   */
+  windDown(): (() => unknown) | undefined {
+    this.isInMove = false;
+    const at = this.held.findIndex((call) => !call.isRunning);
+    if (at >= 0) return () => this.complete(at, true);
+    const [timer] = this.tasks.running === undefined ? [] : this.clock.pending();
+    return timer && (() => this.clock.fire(timer));
   }
 
   /** Describes the wrapped calls that have not returned. */
-  calls(): readonly string[] {
-    return this.pending.flatMap(({ text, due }) => (due === undefined ? [text] : []));
+  heldCalls(): readonly string[] {
+    return this.held.map(({ text }) => text);
   }
 
-  /** Identifies the calls in progress. */
+  /** The calls that wait for a later action, which stand for state that a key may not see. */
+  waitingKey(): string {
+    return JSON.stringify(this.tasks.waiting.map(({ action }) => action));
+  }
+
+  private pending(): readonly (Awaited & Partial<Held>)[] {
+    return [...this.held, ...this.clock.pending().flatMap((timer) => this.timers.get(timer) ?? [])];
+  }
+
+  /** Identifies the calls in progress. Only the order of timers counts, because the delays of a retry may grow for ever. */
   key(): string {
-    const pending = this.pending.map(({ text, task, due, madeIn, result }) => {
-      const owner = task?.isRunning === true ? this.tasks.indexOf(task) : -1;
-      // Only the order of timers counts, because the delays of a retry may grow for ever.
-      const what = due === undefined ? [text, result?.text] : this.pending.filter((other) => (other.due ?? due) < due).length;
-      return JSON.stringify([owner, what, owner < 0 ? '' : madeIn]);
+    const { isVirtual } = this.settings;
+    if (isVirtual && !this.isBusy) return '';
+    const { all } = this.tasks;
+    const pending = this.pending().map((one) => {
+      const owner = this.ownerOf(one);
+      return [owner && all.indexOf(owner), one.text, one.isRunning === true, one.result?.text, (owner ?? isVirtual) && one.madeIn];
     });
-    const tasks = this.tasks.map(({ action, after, isRunning, trail, repeats }) => [action, after, isRunning && [repeats, ...trail]]);
-    return digest(JSON.stringify([pending, tasks, this.isReported, this.isTimeRead && this.time]));
+    const isActive = (task: Task): boolean =>
+      task.isRunning || (isVirtual && (task.isBackground || this.pending().some((one) => one.task === task)));
+    const tasks = all.map((task) => task.key(isActive(task)));
+    return digest(JSON.stringify([pending, tasks, this.group.isReported, this.group.overtakes, this.isTimeRead && this.clock.now]));
   }
 }
 
-function valueText(value: unknown): string {
-  return inspect(value, { breakLength: Infinity, compact: true, depth: 6 });
+const STILL_RUNNING = `has not returned after ${MAX_FIRED} timers. If it should wait for a later action, set \`clock: 'virtual'\`, so that only \`world.advance\` fires timers`;
+
+function moveText(task: Task, subject: string, verb: string): string {
+  return `${task.isBackground ? '' : `${task.text}: `}${truncate(subject, 100)} ${truncate(verb, 110)}`;
 }

@@ -2,11 +2,11 @@
  * Finds the steps of the specification that explain an action of a live system. This also gives the variables that `read` leaves out.
  * The runner then verifies these steps, as it does for any binding.
  */
-import { initialStatesOf, loadValues, type Program, type Sink, TlaError, usageError } from '../../checker/index.ts';
+import { type ActionLabel, initialStatesOf, loadValues, type Program, type Sink, TlaError, usageError } from '../../checker/index.ts';
 import { getOrCompute, groupBy, uniqueBy } from '../../support/index.ts';
 import type { SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
-import { evaluate } from '../compare/collector.ts';
+import { evaluate, satisfiesConstraints } from '../compare/collector.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { Recent } from '../compare/recent.ts';
 import { type Action, BACKGROUND, type Call, ownFields } from './contract.ts';
@@ -33,6 +33,9 @@ export interface Run {
   readonly uncompared?: string | undefined;
 }
 
+/** Tests a call's result against the states before and after its place in a serial order. */
+export type ResultTest = (call: Pick<Call, 'result' | 'keepsResult'>, before: State, after: State) => boolean;
+
 export const NO_STEPS: readonly SpecStep[] = [];
 
 /** The check fails if one action has more possible explanations than this. */
@@ -51,11 +54,11 @@ export class Steps {
   private found: State[] = [];
   private readonly sink: Sink = { action: -1, steps: false, offer: () => true, take: () => this.found.push(this.program.readT()) };
 
-  constructor(program: Program, values: Values) {
+  constructor(program: Program, values: Values, labels: readonly ActionLabel[] = program.instances) {
     this.program = program;
     this.values = values;
     this.witnesses = new Witnesses(program.model);
-    const groups = groupBy(program.instances.entries(), ([, { name, parameters }]) => `${name} ${parameters.map((p) => p.value)}`);
+    const groups = groupBy(labels.entries(), ([, { name, parameters }]) => `${name} ${parameters.map((p) => p.value)}`);
     this.all = [...groups.values()].map((same) => {
       const [, { name, parameters }] = same[0];
       const fields = parameters.map((p) => [fieldName(p.name), values.toJson(p.value)] as const);
@@ -93,6 +96,11 @@ export class Steps {
   omitted(action: Action): readonly string[] {
     const [example] = this.named(action);
     return example === undefined ? [] : parameterNames(example).filter((name) => action[name] === undefined);
+  }
+
+  /** True if a state satisfies the model's constraints. */
+  isWithin(state: State): boolean {
+    return satisfiesConstraints(this.program, state);
   }
 
   initialStates(): readonly State[] {
@@ -202,23 +210,42 @@ export class Steps {
   }
 
   /** The runs in which overlapping calls take effect one after another, in any order that respects which calls had already returned. */
-  inAnyOrder(from: State, calls: readonly Call[]): readonly Run[] {
-    const rest = (run: Run, left: readonly number[]): readonly Run[] =>
-      left.length === 0
-        ? [run]
-        : left.flatMap((i) => {
-            const call = calls[i];
-            if (call === undefined || call.after.some((earlier) => left.includes(earlier))) return [];
-            const others = left.filter((j) => j !== i);
-            return this.once(run, call.action).flatMap((next) => rest(next, others));
-          });
-    return distinct(rest({ steps: NO_STEPS, state: from }, [...calls.keys()]));
+  inAnyOrder(from: State, calls: readonly Call[], hasResult?: ResultTest): readonly Run[] {
+    const runs: Run[] = [];
+    // Orders that reach the same state with the same calls left are continued once.
+    const tried = new Set<string>();
+    const visit = (run: Run, left: readonly number[]): void => {
+      const key = `${left} ${run.state}`;
+      if (tried.has(key)) return;
+      tried.add(key);
+      if (left.length === 0) runs.push(run);
+      for (const i of left) {
+        const call = calls[i];
+        if (call === undefined || call.after.some((earlier) => left.includes(earlier))) continue;
+        const others = left.filter((j) => j !== i);
+        for (const next of call.isReported ? this.takenAsReported(run, call.action) : this.once(run, call.action))
+          if (hasResult?.(call, run.state, next.state) !== false) visit(next, others);
+        if (call.isSkipped) visit(run, others);
+      }
+    };
+    visit({ steps: NO_STEPS, state: from }, [...calls.keys()]);
+    return runs;
+  }
+
+  private takenAsReported(run: Run, action: Action): readonly Run[] {
+    return this.inOrder(run.state, [action], action).map((next) => joined(run, next));
   }
 
   /** Like `inAnyOrder`, for a single action. */
   after(from: State, action: Action): readonly Run[] {
     return this.once({ steps: NO_STEPS, state: from }, action);
   }
+}
+
+/** The run that takes the steps of `first`, and then those of `second`. */
+export function joined(first: Run, second: Run): Run {
+  const steps = first.steps.length === 0 ? second.steps : [...first.steps, ...second.steps];
+  return { steps, state: second.state, uncompared: first.uncompared ?? second.uncompared };
 }
 
 function parameterNames({ action }: Step): readonly string[] {
@@ -236,6 +263,6 @@ function bounded(runs: readonly Run[]): readonly Run[] {
 }
 
 /** Keeps the first run to each state. */
-function distinct(runs: readonly Run[]): readonly Run[] {
+export function distinct(runs: readonly Run[]): readonly Run[] {
   return uniqueBy(runs, (run) => run.state.join());
 }

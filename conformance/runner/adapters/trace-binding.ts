@@ -2,9 +2,9 @@
 import type { AnyBinding } from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import { BindingError } from '../compare/misfit.ts';
+import type { Adapter } from './adapter.ts';
 import { type Command, type LiveBinding, type LiveOptions, liveBinding } from './binding.ts';
 import type { Action, Fields } from './contract.ts';
-import type { Adapter } from './in-process.ts';
 
 export interface TraceOptions<A, V> extends Pick<LiveOptions, 'protocol' | 'timeout'> {
   /** Returns the action for a step that the trace does not name, from the variables after and before it, and Quint's picks. */
@@ -16,7 +16,7 @@ export interface TraceBinding extends LiveBinding {
   readonly actionOf: ((state: unknown, previous: unknown, picks?: Readonly<Record<string, unknown>>) => unknown) | undefined;
 }
 
-const NEED_SPEC: readonly string[] = ['spec', 'models', 'relation', 'source', 'network', 'deviations', 'concurrency', 'replay'];
+const NEED_SPEC: readonly string[] = ['spec', 'models', 'relation', 'source', 'network', 'deviations', 'concurrency', 'replay', 'handlers'];
 
 /** Binds a system `S` with actions `A` to traces with the variables `V`. @throws BindingError if a field is missing or misspelled */
 export function traceBinding<S, A extends { readonly type: string } = Action, V = Fields>(

@@ -30,11 +30,15 @@ export class Variables {
   /** The position of the network's variable, or -1. */
   private readonly network: number;
 
+  /** The position of the variable that is compared with each overlapping call's result, and not with `read`. Otherwise -1. */
+  readonly result: number;
+
   /** @throws TlaError if the network does not fit the specification */
-  constructor(model: Model, values: Values, network: Network | undefined) {
+  constructor(model: Model, values: Values, network: Network | undefined, result?: string) {
     this.values = values;
     this.names = model.module.variables.map(({ name }) => name);
     this.network = network === undefined ? -1 : this.positionOf(network.variable, '`network.variable` is');
+    this.result = result === undefined ? -1 : this.positionOf(result, '`returns` names');
     const nodes = network && constantValue(model, network.nodes);
     if (nodes !== undefined && !model.heap.isSet(nodes)) throw new TlaError('config', `The nodes, ${network?.nodes}, must be a set`);
     this.nodeValues = nodes === undefined ? [] : values.elements(nodes);
@@ -47,7 +51,7 @@ export class Variables {
 
   /** The variables that are compared with the code and the others, in the specification's order. */
   summary(): { readonly compared: readonly string[]; readonly notCompared: readonly string[] } {
-    const compared = this.names.filter((name, i) => i === this.network || this.read.includes(name));
+    const compared = this.names.filter((name, i) => i === this.network || i === this.result || this.read.includes(name));
     return { compared, notCompared: this.names.filter((name) => !compared.includes(name)) };
   }
 
@@ -58,10 +62,12 @@ export class Variables {
   }
 
   /** @throws TlaError */
-  validate({ variables, key }: Observation): void {
+  validate({ variables, key, isBusy }: Observation): void {
     const names = Object.keys(variables);
+    if (isBusy === true && names.length === 0) return;
     if (this.read.length === 0) {
-      if (names.length === 0) throw new TlaError('config', `\`read\` must return at least one of the variables ${this.names.join(', ')}`);
+      if (names.length === 0 && this.result < 0)
+        throw new TlaError('config', `\`read\` must return at least one of the variables ${this.names.join(', ')}`);
       this.positions = names.map((name) => this.positionOf(name, '`read` returns'));
       if (this.positions.includes(this.network))
         throw new TlaError(

@@ -1,27 +1,36 @@
 /** What a JavaScript system gets from outside: the completion of the calls that it awaits, time, random numbers, and a network. */
 import { TlaError } from '../../checker/index.ts';
-import type { Clock } from './clock.ts';
+import { typedAs } from '../compare/cast.ts';
+import { type Calls, type StatusNames, TrackedCalls } from './calls.ts';
 import type { Action, Effects, Sent } from './contract.ts';
-import type { Awaitable, Scheduler } from './scheduler.ts';
+import { UNCHANGED } from './returns.ts';
+import type { Scheduler } from './scheduler.ts';
 import { requireActions, toJson } from './to-json.ts';
+import { type Awaitable, wrapped } from './wrap.ts';
 
 /** A step of the specification, with its parameters by name: `{ type: 'Vote', i: 's1' }`. */
 export type ReportedStep = { readonly type: string; readonly [parameter: string]: unknown };
 
-/** The second argument of `create`, and the third of `act`. Its functions can be passed on without it. */
+/** The second argument of `create`, and the third of a handler or `act`. Its functions can be passed on without it. */
 export interface World {
   /** With a `network`, the name of the node. Otherwise it is empty. */
   readonly node: string;
-  /** Wraps a function, or an object's methods, so that the runner decides when each call runs and returns. It needs `concurrency`. */
+  /** Wraps a function, or an object's methods, so that the runner decides when each call runs and returns. */
   readonly wrap: <T extends object>(name: string, target: T) => Awaitable<T>;
-  /** Timers fire in the order of their due times, before or after any wrapped call. They need `concurrency`. */
+  /** Virtual timers, for code that is given its timers. With `handlers` or `clock`, the global timers are virtual too. */
   readonly sleep: (milliseconds: number) => Promise<void>;
   readonly setTimeout: (callback: () => void, milliseconds: number) => number;
   readonly clearTimeout: (timer: number | undefined) => void;
   /** The time in milliseconds. It starts at 0, and advances when a timer fires. */
   readonly now: () => number;
-  /** Moves the time forward, and fires the timers that become due. It needs `clock: 'virtual'`. */
+  /** Moves the time forward, and fires the timers that become due. With `act`, it needs `clock: 'virtual'`. */
   readonly advance: (milliseconds: number) => Promise<void>;
+  /** Like `advance`, but the timers fire only at the end, as after a busy event loop. */
+  readonly stall: (milliseconds: number) => Promise<void>;
+  /** Keeps the status and result of each client's call, for calls that wait. Call it in `create`. */
+  readonly calls: <T = unknown>(clients: Iterable<string | number>, names?: StatusNames) => Calls<T>;
+  /** A handler returns this if a caller would not make the call now. In a race, the action then does not count as a lost call. */
+  readonly skip: () => typeof UNCHANGED;
   /** The runner tries each option. */
   readonly choose: <T>(options: readonly T[]) => T;
   /** Like `Math.random`. The runner tries a low, a middle and a high value. */
@@ -47,30 +56,42 @@ export class Surroundings {
   private script: readonly number[] | undefined;
   private effects: Effects = {};
 
-  constructor(node: string, scheduler: Scheduler | undefined, clock?: Clock) {
-    const races = (name: string): Scheduler => {
-      if (scheduler !== undefined) return scheduler;
-      if (clock !== undefined)
-        throw new TlaError(
-          'config',
-          `world.${name} cannot be combined with \`clock\`. Use the global setTimeout, or a promise that a later action resolves`,
-        );
-      throw new TlaError('config', `world.${name} needs \`concurrency\` in the binding: the number of calls that may overlap, such as 2`);
+  constructor(node: string, scheduler: Scheduler) {
+    const { clock, settings } = scheduler;
+    const requireControl = (name: string): void => {
+      if (settings.isVirtual || settings.overlap !== undefined) return;
+      throw new TlaError(
+        'config',
+        `world.${name} needs \`concurrency\` or \`handlers\` in the binding, and cannot be combined with \`copy\``,
+      );
+    };
+    const setTimeout = (callback: () => void, milliseconds: number): number => {
+      requireControl('setTimeout');
+      return (settings.isVirtual ? clock.set(callback, milliseconds) : clock.setExactly(callback, Math.max(0, milliseconds || 0))).id;
     };
     const steps = (name: string, given: unknown): readonly Action[] => requireActions(toJson(given, name), `The arguments of ${name}`);
     this.world = {
       node,
-      wrap: (name, target) => races('wrap').wrap(name, target),
-      sleep: (milliseconds) => {
-        const timers = races('sleep');
-        return new Promise((resolve) => timers.setTimeout(resolve, milliseconds));
+      wrap: (name, target) => {
+        requireControl('wrap');
+        return typedAs(wrapped(name, target, (text, perform) => scheduler.intercept(text, perform)));
       },
-      setTimeout: (callback, milliseconds) => races('setTimeout').setTimeout(callback, milliseconds),
-      clearTimeout: (timer) => scheduler?.clearTimeout(timer),
-      now: () => scheduler?.now() ?? clock?.now ?? 0,
-      advance: (milliseconds) => {
-        if (clock === undefined) throw new TlaError('config', "world.advance needs `clock: 'virtual'` in the binding");
-        return clock.advance(milliseconds);
+      sleep: (milliseconds) => {
+        requireControl('sleep');
+        return new Promise((resolve) => setTimeout(resolve, milliseconds));
+      },
+      setTimeout,
+      clearTimeout: (timer) => void clock.timers.get(timer ?? 0)?.close(),
+      now: () => scheduler.now(),
+      advance: (milliseconds) => scheduler.advance(milliseconds, false),
+      stall: (milliseconds) => scheduler.advance(milliseconds, true),
+      calls: (clients, names = {}) => {
+        requireControl('calls');
+        return new TrackedCalls(clients, names, scheduler);
+      },
+      skip: () => {
+        scheduler.skip();
+        return UNCHANGED;
       },
       choose: (options) => this.choose(options),
       random: () => {
@@ -81,7 +102,10 @@ export class Surroundings {
         const one: Sent = { to, message: toJson(message, 'A message'), payload: toJson(payload, 'A payload') };
         this.record('send', { sent: [...(this.effects.sent ?? []), one] });
       },
-      took: (...given) => this.record('took', { steps: [...(this.effects.steps ?? []), ...steps('world.took', given)] }),
+      took: (...given) => {
+        const taken = steps('world.took', given);
+        if (!scheduler.took(taken)) this.record('took', { steps: [...(this.effects.steps ?? []), ...taken] });
+      },
       owes: (...given) => this.record('owes', { owed: [...(this.effects.owed ?? []), ...steps('world.owes', given)] }),
     };
   }

@@ -3,7 +3,7 @@
  * from a state of the code, and a table that maps the code's actions to the specification's steps. The rest of the runner is generic.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
-import type { Program } from '../../checker/index.ts';
+import type { ActionLabel, Program } from '../../checker/index.ts';
 import type { ActionOf } from './cast.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
 import type { Waiting } from './waiting.ts';
@@ -134,6 +134,8 @@ export interface Running<S, A extends Tagged> {
   /** Its functions answer from what `prepare` has recorded. They run synchronous code on demand, and throw if they would have to wait. */
   readonly code: CodeModel<S, A>;
   readonly refinement: Refinement<S, A, string>;
+  /** The name and parameters under which the code gets each action instance. */
+  readonly labels?: readonly ActionLabel[];
   /** Creates the system, and runs every action in each of these states. It may stop early, but never before the first state is done. */
   prepare(states: readonly S[]): Waiting<void>;
   isPrepared(state: S): boolean;
@@ -143,6 +145,10 @@ export interface Running<S, A extends Tagged> {
   allowed?(state: S, action: A): readonly (readonly number[])[] | undefined;
   /** Formats an action for reports. */
   text(action: A): string;
+  /** Formats an action about which the label of its step does not say enough, such as a tick with a late timer. */
+  detailedText?(action: A): string | undefined;
+  /** Rewords the message for a wrong action, where the system knows more than the runner. */
+  reworded?(message: string, state: S, action: A): string;
   /** Ends the child process, if there is one. */
   close(): void;
 }

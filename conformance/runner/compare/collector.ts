@@ -1,5 +1,5 @@
 /** Runs the compiled specification, and collects the states that it generates. */
-import { type Program, type Sink, withPlace } from '../../checker/index.ts';
+import { loadValues, type Program, type Sink, withPlace } from '../../checker/index.ts';
 
 /** Values of the spec's variables, and their fingerprint. */
 export interface SpecState {
@@ -51,4 +51,10 @@ export class StateCollector implements Sink {
   take(): void {
     this.onState({ values: this.program.readT(), fpA: this.fpA, fpB: this.fpB }, this.action);
   }
+}
+
+export function satisfiesConstraints(program: Program, values: readonly number[]): boolean {
+  loadValues(program, values);
+  program.assign(values);
+  return program.constraints.every((constraint) => constraint.holds());
 }

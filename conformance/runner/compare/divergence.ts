@@ -25,7 +25,7 @@ export function pathStep<S, A extends Tagged>(sides: Sides<S, A>, c: Pair<S> | C
   if (sides.relation === 'refines') return { action: sides.action(c.label), label: claimText(sides, c), values };
   if (c.label === STUTTER)
     return { action: undefined, label: sides.running === undefined ? c.action.type : sides.actionText(c.action), values };
-  return { action: sides.action(c.label), label: sides.labelText(c.label), values };
+  return { action: sides.action(c.label), label: sides.running?.detailedText?.(c.action) ?? sides.labelText(c.label), values };
 }
 
 /** Like `divergenceOf`, at the end of a path. */
@@ -53,7 +53,10 @@ export function divergenceOf<S, A extends Tagged>(
   const m = mismatches.find((x) => x.kind === 'code-failed') ?? mismatches.find((x) => x.kind === 'spec-only') ?? mismatches[0];
   if (m === undefined) throw new Error('internal: there is no mismatch to report');
   const helper = helperOf(sides, pair, m);
-  return { ...reportOf(sides, pair, m, successors), path, codeState: pair.state, ...(helper === undefined ? {} : { helper }) };
+  const report = reportOf(sides, pair, m, successors);
+  const action = actionOf(m);
+  const message = (action && sides.running?.reworded?.(report.message, pair.state, action)) ?? report.message;
+  return { ...report, message, path, codeState: pair.state, ...(helper === undefined ? {} : { helper }) };
 }
 
 /** The part of a divergence that depends on the kind of mismatch. */
@@ -131,7 +134,7 @@ function placeOf<S, A extends Tagged>(sides: Sides<S, A>, label: number): string
   const { program } = sides;
   const inst = program.instances[sides.instanceOfLabel[label] ?? -1];
   if (inst === undefined) return undefined;
-  return formatLoc(program.model.module.lookup(inst.name)?.loc ?? inst.loc);
+  return formatLoc(program.model.module.lookup(sides.action(label)?.name ?? '')?.loc ?? inst.loc);
 }
 
 /** Reports a step of the code that does not match the sequence of steps that it is bound to. */

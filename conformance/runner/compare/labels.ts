@@ -44,8 +44,12 @@ export class Labels {
   /** Caches labels by the identity of the step list, because a binding may return the same list many times. */
   private readonly labelOfList: Recent<Label> = new Recent(CACHED_LISTS);
 
-  constructor(program: Program) {
-    const keys = program.instances.map(({ name, parameters }) => stepKey({ name, parameters: parameters.map((p) => p.value) }));
+  /** The name and parameters of each action instance. A live binding may name an instance after one of its callers. */
+  readonly named: readonly ActionLabel[];
+
+  constructor(program: Program, named: readonly ActionLabel[] = program.instances) {
+    this.named = named;
+    const keys = named.map(({ name, parameters }) => stepKey({ name, parameters: parameters.map((p) => p.value) }));
     const groups = groupBy(keys.keys(), (instance) => keys[instance] ?? '');
     this.program = program;
     this.labels = new Map([...groups.keys()].map((key, label) => [key, label]));
@@ -61,7 +65,7 @@ export class Labels {
 
   /** Returns the name and parameters of the step with this label. */
   action(label: number): ActionLabel | undefined {
-    const inst = this.program.instances[this.instanceOfLabel[label] ?? -1];
+    const inst = this.named[this.instanceOfLabel[label] ?? -1];
     return inst === undefined ? undefined : { name: inst.name, parameters: inst.parameters };
   }
 

@@ -87,6 +87,12 @@ export interface LiveSummary {
   readonly unproved?: string;
   /** Describes work that was still running when an action returned. */
   readonly pending?: string;
+  /** They help to read a difference. */
+  readonly notes?: readonly string[];
+  /** The kinds of behaviour that the search has left out, such as overlapping calls. */
+  readonly notTried?: readonly string[];
+  /** The size of the search for races, if one followed the search of single calls. */
+  readonly races?: { readonly states: number; readonly transitions: number };
   /** What the comparison takes on trust. */
   readonly limits: readonly string[];
   /** Set if a test of the key has led to the divergence, so that a shorter path may exist. */

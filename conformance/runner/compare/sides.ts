@@ -165,12 +165,13 @@ export class Sides<S, A extends Tagged> extends Labels {
    * @throws BindingError if the binding is malformed or does not define exactly the specification's variables
    */
   constructor(program: Program, binding: Binding<S, A>, code?: CodeModel<S, A>) {
-    super(program);
+    const running = binding.start?.(program);
+    super(program, running?.labels);
     const { model } = program;
     this.binding = binding;
     this.constraints = [...program.constraints, ...program.actionConstraints];
     const constant = constantReader(model);
-    this.running = binding.start?.(program);
+    this.running = running;
     this.choices = this.running && new Choices(program);
     this.code = code ?? this.running?.code ?? binding.code(constant);
     const duplicates = new Duplicates<S>();
@@ -364,7 +365,7 @@ export class Sides<S, A extends Tagged> extends Labels {
   coverage(byLabel: ArrayLike<number>, stutters: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
     const out = new Map<string, number>();
     this.instanceOfLabel.forEach((instance, label) => {
-      const name = this.program.instances[instance]?.name ?? '';
+      const name = this.named[instance]?.name ?? '';
       out.set(name, (out.get(name) ?? 0) + (byLabel[label] ?? 0));
     });
     for (const [type, labels] of this.labelsOfType) {

@@ -3,8 +3,9 @@
  * cannot influence the choice of model.
  */
 
-import { type ActionLabel, initialStatesOf, loadValues, orUndefined, type Program, successorsOf } from '../../checker/index.ts';
+import { type ActionLabel, initialStatesOf, orUndefined, type Program, successorsOf } from '../../checker/index.ts';
 import type { RecordedTrace } from '../../traces/index.ts';
+import { satisfiesConstraints } from '../compare/collector.ts';
 
 /** How well a trace fits a model. */
 export interface Fit {
@@ -45,10 +46,4 @@ export function follow(start: Program, stepping: () => Program, trace: RecordedT
     states.push(next.values);
   }
   return { steps, states, isWhole: steps.length === trace.states.length, isWithin };
-}
-
-function satisfiesConstraints(program: Program, values: Values): boolean {
-  loadValues(program, values);
-  program.assign(values);
-  return program.constraints.every((constraint) => constraint.holds());
 }

@@ -7,6 +7,7 @@ import {
   forEachChild,
   formatLoc,
   type GuardCoverage,
+  labelsOfInstance,
   loadValues,
   type Model,
   plainLayout,
@@ -41,10 +42,12 @@ export function falseGuards(model: Model, values: readonly number[], step: Actio
   const program = compileProgram(withoutProperties(model), plainLayout(model.module), { coverage: true });
   program.setSink({ action: -1, steps: false, offer: () => false, take() {} });
   loadValues(program, values);
-  program.instances.forEach(({ name, parameters }, i) => {
-    if (name === step.name && parameters.every((p, n) => p.value === step.parameters[n]?.value)) program.step(i);
+  const isStep = ({ name, parameters }: ActionLabel): boolean =>
+    name === step.name && (step.parameters.length === 0 || parameters.every((p, n) => p.value === step.parameters[n]?.value));
+  program.instances.forEach((instance, i) => {
+    if (labelsOfInstance(instance).some(isStep)) program.step(i);
   });
-  const guards = program.coverage()?.find(({ name }) => name === step.name)?.guards ?? [];
+  const guards = program.coverage()?.flatMap((action) => action.guards) ?? [];
   return refusingGuards(guards).map(({ at, text, via: [call] = [] }) => {
     const [, file = at, line] = /^(.*):(\d+):\d+$/.exec(at) ?? [];
     return { file, line: Number(line), text, at, ...(call === undefined ? {} : { usedAt: call.replace(/:\d+$/, '') }) };

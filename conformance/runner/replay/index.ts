@@ -4,7 +4,15 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { type ActionLabel, type Heap, initialStatesOf, type Program, successorsOf, usageError } from '../../checker/index.ts';
+import {
+  type ActionLabel,
+  type Heap,
+  initialStatesOf,
+  labelsOfInstance,
+  type Program,
+  successorsOf,
+  usageError,
+} from '../../checker/index.ts';
 import { stopwatch, sumOf, uniqueBy } from '../../support/index.ts';
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import { callText } from '../compare/action-text.ts';
@@ -100,7 +108,7 @@ export class Replayer<S, A extends Tagged> {
   constructor(program: Program, binding: Binding<S, A>) {
     this.sides = new Sides(program, binding);
     this.check = pairCheck(this.sides);
-    this.names = countsActions(this.sides) ? this.sides.actionTypes : program.instances.map((inst) => inst.name);
+    this.names = countsActions(this.sides) ? this.sides.actionTypes : this.sides.named.map(({ name }) => name);
   }
 
   /** Replays the traces. The iterable may read them lazily. @throws LayoutMismatch, TlaError */
@@ -366,13 +374,19 @@ class Replay<S, A extends Tagged> {
   private fits(label: number, target: Target): boolean {
     const action = this.actionOf(target);
     if (action === undefined) return true;
-    const own = this.sides.action(label);
-    if (own === undefined || own.name !== action.name) return false;
-    const { parameters } = action;
-    return (
-      parameters.length === 0 ||
-      (parameters.length === own.parameters.length && own.parameters.every((p, i) => this.notation.matches(parameters[i] ?? -1, p.value)))
-    );
+    const { sides, notation } = this;
+    const { name, parameters } = action;
+    const isNamed = (own: ActionLabel | undefined): boolean =>
+      own?.name === name &&
+      (parameters.length === 0 ||
+        (parameters.length === own.parameters.length && own.parameters.every((p, i) => notation.matches(parameters[i] ?? -1, p.value))));
+    if (sides.running === undefined) return isNamed(sides.action(label));
+    // A live binding and the trace may name the same step after different definitions.
+    return sides
+      .instancesOf(label)
+      .flatMap((i) => sides.program.instances[i] ?? [])
+      .flatMap(labelsOfInstance)
+      .some(isNamed);
   }
 
   /** Returns the label of the step that the trace intends, whether or not it is enabled. */

@@ -9,7 +9,9 @@ import { confirm, unconfirmed } from '../adapters/confirm.ts';
 import { type Action, type Driver, isFailure, type Reply, type Request } from '../adapters/contract.ts';
 import { type Edge, Unfinished } from '../adapters/graph.ts';
 import { digest } from '../adapters/key.ts';
-import { LiveModel } from '../adapters/model.ts';
+import { type Description, LiveModel } from '../adapters/model.ts';
+import { IN_A_RACE } from '../adapters/race-report.ts';
+import { uncalledActions } from '../adapters/uncalled.ts';
 import { finished, type Waiting } from '../compare/waiting.ts';
 import { type Following, FREELY, type NamedTrace, Replayer, type ReplayResult, summary } from './index.ts';
 
@@ -25,6 +27,8 @@ export class LiveReplayer {
   private driver: Driver | undefined;
   /** The states that traces have reached so far, merged by their keys. */
   private merged: Started | undefined;
+  /** Replay the same system with races, and with the names of a helper's callers. */
+  private readonly others: Partial<Record<'races' | 'callers', LiveReplayer>> = {};
 
   constructor(program: Program, binding: LiveBinding, root: string) {
     this.program = program;
@@ -34,6 +38,8 @@ export class LiveReplayer {
 
   /** @throws TlaError */
   async run(trace: NamedTrace): Promise<ReplayResult> {
+    const { races } = this.binding.live;
+    if (races !== undefined && trace.trace.description?.startsWith(IN_A_RACE)) return this.other('races', races).run(trace);
     try {
       return await finished(this.attempts(trace));
     } catch (error) {
@@ -47,12 +53,22 @@ export class LiveReplayer {
   /** Ends the child process. A later trace starts a new one. */
   close(): void {
     this.driver?.close();
+    for (const other of Object.values(this.others)) other.close();
+  }
+
+  private other(kind: 'races' | 'callers', live: Description): LiveReplayer {
+    this.others[kind] ??= new LiveReplayer(this.program, { ...this.binding, live }, this.root);
+    return this.others[kind];
   }
 
   private *attempts(trace: NamedTrace): Waiting<ReplayResult> {
     const { hasRaces } = this.binding.live;
     const alone = this.start(false);
     const result = yield* replayed(alone, trace, { isExact: true, limit: hasRaces ? MAX_RACING_PATHS : MAX_PATHS });
+    if (result.verdict !== 'identical' && uncalledActions(this.program, alone.model).length > 0) {
+      const renamed = yield* this.other('callers', { ...this.binding.live, namesCallers: true }).attempts(trace);
+      if (renamed.transitions > result.transitions) return renamed;
+    }
     // A call that awaits is judged only after its hidden steps. Without a key, there are no hidden states to search.
     const isOpen = hasRaces ? result.divergence === undefined : result.verdict === 'incomplete';
     if (!isOpen || !alone.hasKey()) return result;
@@ -85,10 +101,18 @@ export class LiveReplayer {
         get pending() {
           return shared.pending;
         },
+        get isUnprovable() {
+          return shared.isUnprovable === true;
+        },
+        notTried: (hasRaces) => shared.notTried?.(hasRaces) ?? [],
         close: () => shared.close(),
       };
     };
-    const model = new LiveModel(program, { ...binding.live, driver }, { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged });
+    const model = new LiveModel(
+      program,
+      { ...binding.live, driver },
+      { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged, triesAllRaces: true },
+    );
     return { model, replayer: new Replayer(program, startedBinding(binding, model)), hasKey: () => hasKey };
   }
 }
@@ -102,7 +126,8 @@ interface Started {
 function* replayed({ model, replayer }: Started, trace: NamedTrace, following: Following): Waiting<ReplayResult> {
   const result = yield* replayer.run([trace], following);
   const doubts = [model.graph.options.driver.pending, model.uncompared].filter((doubt) => doubt !== undefined);
-  const live = { ...model.variables.summary(), limits: [...doubts, ...model.limits()], neverTaken: [], deviations: {} };
+  const notTried = model.graph.options.driver.notTried?.(model.description.hasRaces) ?? [];
+  const live = { ...model.variables.summary(), notTried, limits: [...doubts, ...model.limits()], neverTaken: [], deviations: {} };
   return { ...result, live, ...(model.isOneWay ? { oneWay: true } : {}) };
 }
 

@@ -10,6 +10,7 @@ import {
   KeptProgram,
   type Model,
   type Program,
+  successorsOf,
   withoutProperties,
 } from '../../checker/index.ts';
 import { once } from '../../support/index.ts';
@@ -23,6 +24,7 @@ import {
   writeItfTrace,
 } from '../../traces/index.ts';
 import { isLive } from '../adapters/binding.ts';
+import { labelsFor } from '../adapters/model.ts';
 import { finished } from '../compare/waiting.ts';
 import type { Selected } from '../project/catalogue.ts';
 import { type Fit, follow } from './follow.ts';
@@ -96,11 +98,18 @@ export class ReplayModel {
 
   /** Converts a trace that fits the model to plain values. The specification supplies the names and parameters that the trace lacks. */
   plain(trace: RecordedTrace, { steps, states }: Fit): PlainTrace | undefined {
-    const { model, instances } = this.program();
-    const examples = new Map(instances.map(({ name, parameters }) => [name, parameters]));
+    const program = this.program();
+    const { model, instances } = program;
+    const { binding } = this.about.selected;
+    const labels = isLive(binding) ? labelsFor(program, binding.live) : instances;
+    const examples = new Map(labels.map(({ name, parameters }) => [name, parameters]));
     const named = states.map((values, index) => {
       const own = trace.states[index]?.action;
-      const step = steps[index];
+      // Handlers may have other names than the checker gives to a step.
+      const found = labels === instances || index === 0 ? [] : successorsOf(program, states[index - 1] ?? []);
+      const fitting = found.filter((next) => next.values.every((value, i) => value === values[i]));
+      const taken = fitting.find(({ instance }) => instances[instance]?.name === own?.name) ?? (steps[index] && fitting[0]);
+      const step = labels[taken?.instance ?? -1] ?? steps[index];
       const like = own && examples.get(own.name);
       if (own === undefined || like === undefined || (own.name === step?.name && own.parameters.length === 0))
         return { index, values, action: step && { name: step.name, parameters: step.parameters.map(({ value }) => value) } };

@@ -118,7 +118,7 @@ export class PlainReplay {
     this.variables = Object.keys(first?.variables ?? {});
     this.omissions = declared === undefined ? new Omissions(trace, file.name) : undefined;
     const constants = declared?.constants ?? fieldsOf({ ...first?.picks, ...trace.constants, ...first?.variables });
-    this.driver = binding.live.driver({ constants, actions: [], root, timeout: binding.live.timeout });
+    this.driver = binding.live.driver({ constants, actions: declared?.actions ?? [], root, timeout: binding.live.timeout });
   }
 
   /** @throws TlaError if the binding does not fit the trace */
@@ -128,7 +128,7 @@ export class PlainReplay {
     const { binding, file, taken, compared, driver } = this;
     const notCompared = [...this.variables.filter((name) => !compared.includes(name)), ...(this.omissions?.fields ?? [])];
     const limits = [...this.limits, driver.pending].filter((limit) => limit !== undefined);
-    const live = { compared, notCompared, limits, neverTaken: [], deviations: {} };
+    const live = { compared, notCompared, limits, notTried: driver.notTried?.(false) ?? [], neverTaken: [], deviations: {} };
     const isFollowed = this.setting.declared?.followed !== undefined;
     return { ...ending, binding, name: file.name, taken, live, isFollowed, seconds: this.seconds() };
   }

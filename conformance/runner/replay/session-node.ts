@@ -6,6 +6,7 @@ import type { TraceInFile } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import type { OpenTrace, PlainTrace, RecordedTrace } from '../../traces/index.ts';
 import { isLive, type LiveBinding } from '../adapters/binding.ts';
+import { labelsFor } from '../adapters/model.ts';
 import { Steps } from '../adapters/steps.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { Values } from '../adapters/values.ts';
@@ -175,7 +176,7 @@ export class Session {
 
   private runPlain(binding: LiveBinding, on: ReplayModel, file: TraceInFile, followed: PlainTrace | undefined): Promise<PlainReplayed> {
     const values = new Values(on.about.model);
-    const actions = new Steps(on.program(), values).all.map(({ action }) => action);
+    const actions = new Steps(on.program(), values, labelsFor(on.program(), binding.live)).all.map(({ action }) => action);
     const declared = { constants: values.constants(), actions, nil: values.nilNames(), followed };
     return new PlainReplay(binding, file, { root: this.wanted.catalogue.root, declared, warn: this.warn }).run();
   }

@@ -24,6 +24,11 @@ export function limitClaims({ models, outside = [], task }: ConformReport): read
   const untaken = outside.map((action) => action.slice(action.indexOf(': ') + 2));
   return [
     ...liveClaims(models),
+    ...list(
+      'Not tried',
+      all(({ live }) => live?.notTried),
+      '; ',
+    ),
     ...list('Limits', [...new Set(doubts), ...all(({ live }) => live?.limits), ...key, ...assumed], '; '),
     ...some('Results compared as a set, not per choice', shared),
     ...some('Never taken, so not compared', untaken),
@@ -60,7 +65,9 @@ function sentencesFor(models: readonly ModelReport[]): readonly string[] {
   });
   const never = neverTaken.filter((name) => summaries.every((one) => one.neverTaken.includes(name)));
   const deviated = Object.keys(deviations).map((name) => `${name} ${grouped(sumOf(summaries, (one) => one.deviations[name] ?? 0))}`);
+  const raced = sumOf(summaries, ({ races }) => races?.transitions ?? 0);
   return [
+    ...(raced === 0 ? [] : [`Races: no difference in ${counted(raced, 'further transition')}.`]),
     ...list('Variables compared', compared),
     ...list('Not compared, because `read` leaves them out', notCompared),
     ...list('Choices that the code never takes', untaken, '; '),

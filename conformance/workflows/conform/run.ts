@@ -140,6 +140,8 @@ export class ModelRun {
           ...place,
           detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
           keepsAllKeys: task.mode !== 'exhaustive',
+          isWalk: task.mode !== 'exhaustive',
+          triesAllRaces: task.mode !== 'exhaustive' || task.maxStates !== undefined,
           search: (started) => this.search(program, started),
           stopped: (why) => stoppedResult(why, this.last),
           onProgress: () => this.last && onProgress(this.last),
@@ -252,7 +254,7 @@ export function explain(context: Context, { divergence, live, violation, message
   const guards = refusingGuards(context.model, divergence);
   const places = {
     code,
-    notes: [...[problem, live?.pending].flatMap((note) => (note ? `note: ${note}` : [])), ...seeText(explorer)],
+    notes: [...[problem, live?.pending, ...(live?.notes ?? [])].flatMap((note) => (note ? `note: ${note}` : [])), ...seeText(explorer)],
     guards,
     codeGuard,
     shortest: task.mode === 'exhaustive' && live?.isPathLonger !== true,

@@ -104,7 +104,9 @@ function hashOf(loaded: Loaded, name: string): string | undefined {
 
 /** Whether a subject is set in the binding, and not in the specification or its configuration. */
 export function isOfBinding(subject: string): boolean {
-  return ['model', 'size', 'walks', 'far', 'generated', 'relation', 'network', 'concurrency'].includes(subject);
+  return ['model', 'size', 'walks', 'far', 'generated', 'relation', 'network', 'concurrency', 'neverOverlap', 'lateTimers'].includes(
+    subject,
+  );
 }
 
 export function generatedIn({ binding, wide }: Selected): number {
@@ -114,9 +116,6 @@ export function generatedIn({ binding, wide }: Selected): number {
 function bindingSettings(selected: Selected): readonly Entry[] {
   const { binding, model, wide } = selected;
   const live = isLive(binding) ? binding.live : undefined;
-  // Only the driver knows how many calls may overlap.
-  const driver = live?.hasRaces === true ? live.driver({ constants: {}, actions: [], root: '', timeout: live.timeout }) : undefined;
-  driver?.close();
   const values = {
     size: model.size,
     walks: JSON.stringify(model.walks),
@@ -124,7 +123,9 @@ function bindingSettings(selected: Selected): readonly Entry[] {
     generated: wide && String(generatedIn(selected)),
     relation: binding.relation ?? 'identical',
     network: JSON.stringify(live?.network),
-    concurrency: driver?.gap?.match(/\d+/)?.[0],
+    concurrency: (live?.races ?? live)?.concurrency?.toString(),
+    neverOverlap: JSON.stringify(live?.neverOverlap),
+    lateTimers: live?.lateTimers?.toString(),
   };
   return Object.entries(values).map(([name, value]) => [name, { value }]);
 }

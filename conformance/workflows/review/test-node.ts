@@ -146,7 +146,9 @@ class ModelTest {
       };
       return { recorder, inspection, onPair };
     };
-    function* walked<S, A extends Tagged>(program: Program, typed: Binding<S, A>): Waiting<LockstepResult> {
+    function* walked<S, A extends Tagged>(program: Program, typed: Binding<S, A>, isSecond = false): Waiting<LockstepResult> {
+      // The versions are compared on the walks of single calls.
+      if (isSecond) return yield* searchWaiting(program, typed, { walks: model.walks, onProgress });
       const { inspection, onPair } = observers<S, A>();
       return inspection.judged(yield* searchWaiting(program, typed, { walks: model.walks, onProgress }, onPair));
     }
@@ -169,13 +171,15 @@ class ModelTest {
       root: rootOf(this.job),
       detectsGrowth: false,
       keepsAllKeys: true,
+      isWalk: true,
+      triesAllRaces: true,
       exportAs: undefined,
       stopped: stoppedResult,
       onProgress,
     };
     return version.program.run(async (program) => {
       const result = isLive(binding)
-        ? (await checkLive(program, binding, { ...options, search: (started) => walked(program, started) })).result
+        ? (await checkLive(program, binding, { ...options, search: (started, isSecond) => walked(program, started, isSecond) })).result
         : await binding.open((typed) => pure(program, typed));
       return { version, result, trails };
     });

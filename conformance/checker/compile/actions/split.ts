@@ -21,6 +21,17 @@ export interface ActionInstance {
   readonly loc: Loc;
   /** Set if TLC does not look into the call that names this action. TLC then prints this place, and no parameters. */
   readonly opaqueCall?: Loc | undefined;
+  /** The definitions that splitting has entered on its way from Next, outermost first. */
+  readonly callers?: readonly Call[];
+  /** Set if the name is that of a call whose arguments depend on the state. It has only the constant arguments. */
+  readonly helper?: Call;
+}
+
+type Call = Pick<ActionInstance, 'name' | 'parameters'>;
+
+/** All names under which a report or a binding may know an instance. */
+export function labelsOfInstance(instance: ActionInstance): readonly Call[] {
+  return [instance.helper ?? instance, ...(instance.callers ?? [])];
 }
 
 /** The location that TLC reports for an action. It excludes the definitions of a leading LET. */
@@ -45,9 +56,9 @@ export function splitActions(
 ): readonly ActionInstance[] {
   const out: ActionInstance[] = [];
   const known = new Map<X, readonly Disjunct[]>();
-  type At = { name: string; parameters: ActionInstance['parameters']; bindings: ActionInstance['bindings']; calledAt?: Loc };
-  const leaf = (x: X, { name, parameters, bindings }: At, opaqueCall?: Loc): void =>
-    void out.push({ name, parameters, bindings, x, root: x, loc: x.loc, ...(opaqueCall && { opaqueCall }) });
+  type At = Call & Pick<ActionInstance, 'bindings' | 'callers' | 'helper'> & { calledAt?: Loc };
+  const leaf = (x: X, { calledAt: _, ...at }: At, opaqueCall?: Loc): void =>
+    void out.push({ ...at, x, root: x, loc: x.loc, ...(opaqueCall && { opaqueCall }) });
 
   const visit = (x: X, at: At): void => {
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
@@ -59,14 +70,18 @@ export function splitActions(
   const call = (x: XOf<'call'>, op: OpSym, at: At): void => {
     const env = envOf(at.bindings);
     const values = x.args.map((a) => (a.k === 'opArg' || g.analysis.varies(a) ? undefined : evaluate(a, env)));
+    const parameters = op.params.flatMap(({ name }, i) => {
+      const value = values[i];
+      return value === undefined || i < (op.instanceParams ?? 0) ? [] : [{ name, value }];
+    });
+    const own = { name: op.name, parameters };
     if (values.some((v) => v === undefined)) {
       // As in TLC, the replacement of a constant operator does not take the name away from the action that calls it.
       const keepsName = x.replaces?.k === 'const' && at.name !== next.name;
-      return keepsName ? leaf(x, at, at.calledAt) : leaf(x, { ...at, name: op.name, parameters: [] });
+      return keepsName ? leaf(x, at, at.calledAt) : leaf(x, { ...at, name: op.name, parameters: [], helper: own });
     }
     const bindings = op.params.map((sym, i) => ({ sym, value: values[i] as number }));
-    const parameters = bindings.slice(op.instanceParams).map((b) => ({ name: b.sym.name, value: b.value }));
-    visit(bodyOf(op), { name: op.name, parameters, bindings: [...at.bindings, ...bindings], calledAt: x.loc });
+    visit(bodyOf(op), { ...own, callers: [...(at.callers ?? []), own], bindings: [...at.bindings, ...bindings], calledAt: x.loc });
   };
 
   const exists = (x: XOf<'quant'>, at: At): void => {

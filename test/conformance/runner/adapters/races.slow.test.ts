@@ -41,8 +41,7 @@ test('the conformance check reports a lost update with the interleaving of its a
   const { divergence } = await bank((db) => () => deposit(db), 2, 'Bank.cfg');
   expect(divergence).toMatchObject({
     path: [
-      'Deposit(a) starts',
-      'Deposit(b) starts',
+      'Deposit(a) and Deposit(b) in one tick',
       'Deposit(a): db.get() runs and returns 0',
       'Deposit(b): db.get() runs and returns 0',
       'Deposit(a): db.set(1) runs and returns',
@@ -204,7 +203,7 @@ test('a lost-update race is found when the database calls are nested methods, su
       read: ({ row }) => row,
     });
   expect((await nested(true)).divergence?.step).toBe('Deposit(b): db.account.set(1) runs and returns');
-  expect((await nested(false)).claim).toMatch(/^INCOMPLETE .* no race was tried/);
+  expect((await nested(false)).divergence?.step).toBe('Deposit(a) and Deposit(b) in one tick');
 });
 
 test("a binding's `read` function that never returns is reported as an error in the binding", async () => {

@@ -51,8 +51,6 @@ test.each<[string, object, string]>([
   ['read returns no record above the field', { read: (items: unknown) => ({ items, last: 1 }) }, 'must leave out last.reply'],
   ['the variable is misspelled', { returns: { variable: 'lats', initial: 0 } }, 'not a variable'],
   ['the initial value is missing', { returns: { variable: 'last' } }, 'returns must be an object'],
-  ['calls may overlap', { concurrency: 2 }, 'returns cannot be combined with concurrency'],
-  ['a call may return after a later action', { clock: 'virtual' }, 'returns cannot be combined with clock'],
 ])('a binding is rejected if %s', async (_, more, message) => {
   await expect(check(folder, { ...stack(), ...more })).rejects.toThrow(message);
 });

@@ -1,6 +1,6 @@
 /** Small specifications and classes for the tests of live bindings. */
 import { afterAll } from 'vitest';
-import type { Adapter, LiveOptions } from '../../../../conformance/runner/adapters/index.ts';
+import type { Adapter, HandlerAdapter, LiveOptions } from '../../../../conformance/runner/adapters/index.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { selectModels } from '../../../../conformance/runner/project/catalogue.ts';
 import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
@@ -91,7 +91,8 @@ type Loose = Record<string, string> & { readonly type: string };
 
 export async function check<S>(
   { path }: Folder,
-  options: LiveOptions & (Adapter<S, Loose, Record<string, string[]>> | { command: string[] }),
+  options: LiveOptions &
+    (HandlerAdapter<S, Loose, Record<string, string[]>> | Adapter<S, Loose, Record<string, string[]>> | { command: string[] }),
   task: Search = { mode: 'exhaustive', maxStates: undefined },
 ) {
   const catalogue = { bindings: [liveBinding(options)], root: path };

@@ -1,0 +1,87 @@
+/** Calls the functions of a binding, and waits for their results and their callbacks. Synchronous code causes no wait at all. */
+import { TlaError } from '../../checker/index.ts';
+import { typedAs } from '../compare/cast.ts';
+import { awaited, type Waiting } from '../compare/waiting.ts';
+import { Tracker, type Work } from './deferred.ts';
+
+/** What the runner waits for. */
+export type Caller = 'create' | 'act' | 'the handler' | 'read' | 'teardown' | 'A wrapped function';
+
+const NO_LOCK = 'It must not wait for a lock or another call';
+const IF_LATE: Readonly<Record<Caller, string>> = {
+  create: 'If it waits for a virtual timer, call `world.advance` before it waits',
+  act: "If it should wait for a later action or a timer, set `clock: 'virtual'`, or do not return its promise",
+  'the handler': 'If it should wait for a later action or a timer, remove `copy`',
+  read: NO_LOCK,
+  teardown: NO_LOCK,
+  'A wrapped function': NO_LOCK,
+};
+const NEVER_IDLE = 'It waits for real I/O or a real timer, or its callbacks never end. Replace that part with a fake';
+
+/** The code ran out of time. */
+export class Stuck extends Error {}
+
+export class Waiter {
+  readonly tracker: Tracker = new Tracker();
+  private readonly seconds: number;
+
+  constructor(seconds: number) {
+    this.seconds = seconds;
+  }
+
+  /** Calls the code, and waits for its result and for the work that it has started. */
+  *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
+    const { tracker, seconds } = this;
+    const made = tracker.run(work, code);
+    const isIdle = work.clock === undefined || !(work.hasTasks || work.clock.hasStep);
+    const result = isPromise(made) || !isIdle ? yield* this.resultOf(work, made, what) : made;
+    // Closing often rejects the calls that still wait. That is no finding, so only the callbacks run.
+    if (what !== 'teardown') yield* tracker.settle(work, seconds);
+    else if (work.hasTasks) yield* tracker.drain(work, seconds, () => false);
+    if (what === 'teardown') work.failure = undefined;
+    return result;
+  }
+
+  resultOf<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
+    return work.clock === undefined ? this.inTime(made, what) : this.untilIdle(work, made, what);
+  }
+
+  /** With a virtual clock, a call that only a later action can end stays pending. If it fails then, that action fails. */
+  private *untilIdle<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
+    const call: { isOver?: true; value?: T; failure?: Work['failure'] } = isPromise(made) ? {} : { isOver: true, value: made };
+    if (isPromise(made))
+      made.then(
+        (value) => Object.assign(call, { isOver: true, value }),
+        (error: unknown) => {
+          work.failure ??= { error };
+          Object.assign(call, { isOver: true, failure: { error } });
+        },
+      );
+    const needsResult = what === 'create' || what === 'read';
+    if (!(yield* this.tracker.drain(work, this.seconds, (hasOpen) => !call.isOver && (hasOpen || needsResult))))
+      throw this.late(what, needsResult ? IF_LATE[what] : NEVER_IDLE);
+    if (call.failure !== undefined) throw call.failure.error;
+    return typedAs(call.value);
+  }
+
+  private *inTime<T>(promise: T | PromiseLike<T>, what: Caller): Waiting<T> {
+    let timer: NodeJS.Timeout | undefined;
+    const limit = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(this.late(what, IF_LATE[what])), this.seconds * 1000);
+    });
+    try {
+      return yield* awaited(Promise.race([promise, limit]));
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  private late(what: Caller, advice: string): Error {
+    const text = `${what} did not return within the binding's \`timeout\` of ${this.seconds} s. ${advice}`;
+    return IF_LATE[what] === NO_LOCK ? new TlaError('config', text) : new Stuck(text);
+  }
+}
+
+export function isPromise<T>(x: T | PromiseLike<T>): x is PromiseLike<T> {
+  return typeof x === 'object' && x !== null && 'then' in x && typeof x.then === 'function';
+}
