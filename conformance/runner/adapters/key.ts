@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { types } from 'node:util';
-import { getOrCompute } from '../../support/index.ts';
+import { getOrCompute, isAnyError } from '../../support/index.ts';
 import { hasFieldsElsewhere, hasPrivateFields, type NamedValues, privateFields } from './debugger.ts';
 
 export interface Key {
@@ -121,7 +121,7 @@ class Outline {
 
   private fields(x: object, parent: Place): string {
     // The stack of an error depends on the runner's own calls.
-    const names = Reflect.ownKeys(x).filter((name) => name !== 'stack' || !(x instanceof Error));
+    const names = Reflect.ownKeys(x).filter((name) => name !== 'stack' || !isAnyError(x));
     for (const name of names) {
       const { value, get } = Reflect.getOwnPropertyDescriptor(x, name) ?? {};
       this.queue.push({ value: get ?? value, parent, name: String(name) });

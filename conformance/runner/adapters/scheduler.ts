@@ -253,7 +253,8 @@ export class Scheduler {
       const [first, second] = this.move.started;
       const isClear = (first === task && second === undefined) || error instanceof TlaError || isNotWritten(error);
       task.isPending = false;
-      this.failure ??= { error: isClear ? error : new Error(`the call ${task.text} rejected: ${messageOf(error)}`, { cause: error }) };
+      const which = this.tasks.group.includes(task) ? 'call' : 'earlier call';
+      this.failure ??= { error: isClear ? error : new Error(`the ${which} ${task.text} rejected: ${messageOf(error)}`, { cause: error }) };
     });
   }
 

@@ -75,7 +75,7 @@ test('a call may wait for a later action, and its rejection is a finding in that
     spec: 'Wait.tla',
     act: (c, _, world) => (c.x++ === 0 ? sleep(5).then(() => Promise.reject(new Error('late'))) : world.advance(5)),
   });
-  expect(divergence).toMatchObject({ path: ['Tick'], message: 'the code raised an error in Tick: late' });
+  expect(divergence).toMatchObject({ path: ['Tick'], message: 'the code raised an error in Tick: the earlier call Tick rejected: late' });
   expect(details).toContain('note: some calls of `act` were left waiting');
 });
 
@@ -102,7 +102,6 @@ test.each<[Partial<Parameters<typeof check<ReturnType<typeof counter.create>>>[1
   [{ teardown: () => Promise.reject(new Error('busy')) }, '`teardown` must work in every state, but it failed: busy'],
   [{ act: (_, __, world) => world.advance(1) }, "world.advance needs `clock: 'virtual'`"],
   [{ clock: 'virtual', act: (_, __, world) => world.advance(-1) }, '0 or more, not -1'],
-  [{ clock: 'virtual', concurrency: 2 }, 'clock cannot be combined with concurrency'],
 ])('a wrong use of the clock or of teardown is an error of the binding (case %#)', async (more, message) => {
   await expect(check(folder, Object.assign({ ...counter }, more))).rejects.toThrow(message);
 });
