@@ -81,7 +81,9 @@ export function splitActions(
       return keepsName ? leaf(x, at, at.calledAt) : leaf(x, { ...at, name: op.name, parameters: [], helper: own });
     }
     const bindings = op.params.map((sym, i) => ({ sym, value: values[i] as number }));
-    visit(bodyOf(op), { ...own, callers: [...(at.callers ?? []), own], bindings: [...at.bindings, ...bindings], calledAt: x.loc });
+    // Next itself is left out, because a handler for its unnamed parts would otherwise get its named actions too.
+    const callers = x === next.x && op.name === next.name ? [] : [...(at.callers ?? []), own];
+    visit(bodyOf(op), { ...own, callers, bindings: [...at.bindings, ...bindings], calledAt: x.loc });
   };
 
   const exists = (x: XOf<'quant'>, at: At): void => {
