@@ -40,5 +40,5 @@ export type { Counterpart, Side } from './review/places-node.ts';
 export type { ReviewWatcher } from './review/request.ts';
 export { type ActionChange, changesOf, defaultEntryIn, type Review, type ReviewVerdict, runReview, verdictOf } from './review/run-node.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
-export { CHOICES_COMMENT, generateTypes } from './tla-to-ts/emit.ts';
+export { generateTypes, missingType } from './tla-to-ts/emit.ts';
 export { runAsTlc } from './tlc/run.ts';

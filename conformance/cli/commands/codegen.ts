@@ -8,7 +8,7 @@ import { EngineFailure } from '../../engines/index.ts';
 import { loadSpec, type SpecOptions } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 import { checkOutput, Interrupted, readTextFile, shellLine, writeWhole } from '../../support/index-node.ts';
-import { askApalache, CHOICES_COMMENT, generateTypes } from '../../workflows/index.ts';
+import { askApalache, generateTypes, missingType } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -39,7 +39,10 @@ export function registerCodegen(program: Command, host: Host): void {
     .argument('<spec>', 'the specification, SPEC.tla')
     .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
     .option('--out <file>', 'the file to write (default: stdout)')
-    .option('--live', 'write the types for a live binding: values as plain JSON, and a type for the constants')
+    .option(
+      '--live',
+      'write the types for a live binding: values as plain JSON, the constants, and HandlerAction if Action does not fit the handlers',
+    )
     .option('--check', 'write nothing; fail if the --out file is out of date')
     .option(
       '--max-states <n>',
@@ -127,10 +130,10 @@ function compare(host: Host, path: string, expected: string, command: string): n
   const { io } = host;
   const absolute = resolve(io.cwd, path);
   const actual = existsSync(absolute) ? readTextFile(absolute).replaceAll('\r\n', '\n') : undefined;
-  // Earlier releases did not write the last section, and their files must still pass.
-  const isOlder = expected.startsWith(`${actual}\n${CHOICES_COMMENT}`);
-  if (isOlder) io.err(`Warning: ${path} lacks the type ActionWithChoices. To add it: ${command}\n`);
-  if (actual === expected || isOlder) {
+  // Earlier releases did not write the last types, and their files must still pass.
+  const missing = missingType(actual ?? '', expected);
+  if (missing !== undefined) io.err(`Warning: ${path} lacks the type ${missing}. To add it: ${command}\n`);
+  if (actual === expected || missing !== undefined) {
     io.out(`${path} is up to date\n`);
     return EXIT.ok;
   }

@@ -19,7 +19,7 @@ import { configsIn, makeModel, orShipped } from '../../engines/index-node.ts';
 import { findModule } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
-import { emit } from '../tla-to-ts/emit.ts';
+import { Emitter, emit } from '../tla-to-ts/emit.ts';
 import { type Learned, learn } from '../tla-to-ts/learn.ts';
 import { liveSkeleton } from '../tla-to-ts/live-skeleton.ts';
 import { pureSkeleton } from '../tla-to-ts/skeleton.ts';
@@ -41,8 +41,8 @@ interface FromProject {
 
 const USE_LIVE = 'The stubs are pure functions. If your code is a class or another object with state, run init with --live instead.';
 
-const USE_CHOICES =
-  'Some actions choose a value from the state. To pass it to your code, use the type ActionWithChoices, and list the `actions` in binding.ts.';
+const useChoices = (learned: Learned): string =>
+  `Some actions choose a value from the state. To pass it to your code, use the type ${new Emitter(learned, 'json').handlerType()}WithChoices, and list the \`actions\` in binding.ts.`;
 
 const ONE_MODEL =
   'The configuration is one of the shipped models, and may leave actions out. If the test says that some are never taken, ' +
@@ -80,7 +80,7 @@ export async function projectFrom(cwd: string, path: string, folder: string, liv
     notes: [
       ...brought.notes,
       ...hints,
-      ...([...brought.learned.choices.values()].flat().length > 0 ? [USE_CHOICES] : []),
+      ...([...brought.learned.choices.values()].flat().length > 0 ? [useChoices(brought.learned)] : []),
       ...(live ? [] : [USE_LIVE]),
     ],
     install: installing(kept, folder),
@@ -242,7 +242,7 @@ async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<S
   // A guess needs another name than an unusable configuration, which stays in place if the project is in the same folder.
   const isTaken = existsSync(resolve(cwd, dirname(spec.path), `${name}.cfg`));
   const first = configs[0] ?? (await guessed(loadModule(root, read), `${name}${isTaken ? '_guess' : ''}.cfg`, load, notes));
-  const learned = learn(first.model, { maxStates: MAX_STATES, partial: true, constants: live });
+  const learned = learn(first.model, { maxStates: MAX_STATES, partial: true, live });
   return { name, modules, configs: [first, ...configs.slice(1)], learned, notes };
 }
 

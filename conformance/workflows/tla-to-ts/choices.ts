@@ -19,11 +19,13 @@ export interface Part {
 }
 
 /** Returns the definition that an expression calls. */
-const callee = (x: X): OpSym | undefined => (x.k === 'call' && x.op.k === 'op' ? x.op : undefined);
+export const callee = (x: X): OpSym | undefined => (x.k === 'call' && x.op.k === 'op' ? x.op : undefined);
 
 /** The choices of each action. An action that the relation `next` calls under such an \E is listed by its own name. */
 export function choicesByAction(parts: readonly Part[], next: string | undefined): ReadonlyMap<string, readonly Choice[]> {
-  const branches = [...new Map(parts.map(({ name, x }) => [x, name]))].flatMap(([whole, name]) =>
+  // Two actions share a formula if both only call the same definition.
+  const distinct = [...groupBy(parts, ({ x }) => x).values()].flatMap((same) => [...groupBy(same, ({ name }) => name).values()]);
+  const branches = distinct.flatMap(([{ x: whole, name }]) =>
     alternatives(whole, []).map(({ x, binders }) => {
       const op = callee(x);
       const inner = choicesIn(x);

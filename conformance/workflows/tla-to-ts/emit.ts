@@ -7,6 +7,7 @@ import {
   type FunctionShape,
   type Learned,
   type LearnedAction,
+  type LearnedActions,
   type LearnedChoice,
   type LearnOptions,
   learn,
@@ -22,14 +23,23 @@ const LINE = 140;
 const MAX_LITERALS = 8;
 /** Names that the generated file uses for itself, or that mean something else in TypeScript. */
 const RESERVED: ReadonlySet<string> = new Set(
-  'Variable State Message Action ActionWithChoices VARIABLES ACTIONS Array Map Set Record Extract Partial Readonly ReadonlyMap ReadonlySet String Number Boolean Object Function Symbol Promise Date Error'.split(
+  'Variable State Message Action ActionWithChoices HandlerAction HandlerActionWithChoices VARIABLES ACTIONS Array Map Set Record Extract Partial Readonly ReadonlyMap ReadonlySet String Number Boolean Object Function Symbol Promise Date Error'.split(
     ' ',
   ),
 );
 
-/** The comment that begins the last section. */
-export const CHOICES_COMMENT =
-  '/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */';
+/** The types that end the file if the specification needs them, with their comments. */
+const FURTHER_TYPES = {
+  ActionWithChoices:
+    '/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */',
+  HandlerAction: '/** The actions for `handlers`, under the names that the next-state relation lists. `Action` has the names for `act`. */',
+  HandlerActionWithChoices: '/** Like `ActionWithChoices`, but for `handlers`. */',
+} as const;
+
+/** If a file only lacks the last types of the expected text, as one from an earlier release does, returns the first that it lacks. */
+export function missingType(actual: string, expected: string): string | undefined {
+  return Object.entries(FURTHER_TYPES).find(([, comment]) => expected.startsWith(`${actual}\n${comment}`))?.[0];
+}
 
 /** How values appear in the code. `collections` uses Set and Map. `json` uses only arrays and objects, as a live binding does. */
 export type Form = 'collections' | 'json';
@@ -81,7 +91,7 @@ export class Emitter {
       )}`,
       ...this.messageSections(),
       ...this.actionSections(),
-      ...this.choiceSections(),
+      ...this.furtherSections(),
     ];
   }
 
@@ -119,21 +129,39 @@ export class Emitter {
     );
     return [
       `/** The actions in the order of the next-state relation, with the names of their parameters in order. */\nexport const ACTIONS = {\n${table.join('\n')}\n} as const;`,
-      `/** A step's label: an action with its parameters. */\n${unionAlias(
-        'Action',
-        actions.map((a) => this.action(a)),
-      )}`,
+      `/** A step's label: an action with its parameters. */\n${unionAlias('Action', this.members(this.learned))}`,
     ];
   }
 
-  private choiceSections(): readonly string[] {
-    const { actions, choices } = this.learned;
+  private furtherSections(): readonly string[] {
+    const section = (name: keyof typeof FURTHER_TYPES, members: readonly string[]): readonly string[] =>
+      members.length === 0 ? [] : [`${FURTHER_TYPES[name]}\n${unionAlias(name, members)}`];
+    const common = section('ActionWithChoices', this.membersWithChoices(this.learned));
+    const { handled } = this.learned;
+    if (handled === undefined || this.handlerType() === 'Action') return common;
+    return [
+      ...common,
+      ...section('HandlerAction', this.members(handled)),
+      ...section('HandlerActionWithChoices', this.membersWithChoices(handled)),
+    ];
+  }
+
+  /** Returns the name of the type that fits `handlers`. */
+  handlerType(): 'Action' | 'HandlerAction' {
+    const { handled = this.learned } = this.learned;
+    return this.members(handled).join() === this.members(this.learned).join() ? 'Action' : 'HandlerAction';
+  }
+
+  private members({ actions }: LearnedActions): readonly string[] {
+    return actions.map((action) => this.action(action));
+  }
+
+  private membersWithChoices({ actions, choices }: LearnedActions): readonly string[] {
     if ([...choices.values()].flat().length === 0) return [];
-    const members = [...choices].flatMap(([name, own]) => {
+    return [...choices].flatMap(([name, own]) => {
       const labels = actions.filter((action) => action.name === name);
       return (labels.length > 0 ? labels : [{ name, parameters: [] }]).map((action) => this.action(action, own));
     });
-    return [`${CHOICES_COMMENT}\n${unionAlias('ActionWithChoices', members)}`];
   }
 
   private action(action: LearnedAction, choices: readonly LearnedChoice[] = []): string {
@@ -157,7 +185,16 @@ export class Emitter {
 
   /** Returns the names of the types that the generated file exports. */
   exported(): readonly string[] {
-    return ['Constants', 'Variable', 'State', 'Action', 'Message', ...this.typeNames.values(), ...this.messageNames.values()];
+    return [
+      'Constants',
+      'Variable',
+      'State',
+      'Action',
+      'HandlerAction',
+      'Message',
+      ...this.typeNames.values(),
+      ...this.messageNames.values(),
+    ];
   }
 
   /** Returns the exported types that these types or literals refer to. */
@@ -307,7 +344,7 @@ function unused(wanted: string, used: Set<string>): string {
 
 /** Generates a module with the types of a specification's variables, messages and actions. @throws TlaError */
 export function generateTypes(model: Model, origin: readonly string[], options: LearnOptions, form?: Form): string {
-  return emit(learn(model, { ...options, constants: form === 'json' }), origin, form);
+  return emit(learn(model, { ...options, live: form === 'json' }), origin, form);
 }
 
 /**

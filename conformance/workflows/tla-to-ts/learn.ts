@@ -33,6 +33,7 @@ import { fieldName, Witnesses } from '../../runner/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import { type ApalacheType, readType, scalarOf } from '../../traces/index.ts';
 import { type Choice, choicesByAction, type Part, variablesIn } from './choices.ts';
+import { handledInstances } from './handler-names.ts';
 
 export interface LearnedAction {
   readonly name: string;
@@ -54,7 +55,13 @@ export interface NameSet {
   readonly members: readonly string[];
 }
 
-export interface Learned {
+export interface LearnedActions {
+  readonly actions: readonly LearnedAction[];
+  /** The choices that depend on the state, by action. */
+  readonly choices: ReadonlyMap<string, readonly LearnedChoice[]>;
+}
+
+export interface Learned extends LearnedActions {
   readonly module: string;
   /** The number of states, if a model was explored. */
   readonly states?: number;
@@ -64,9 +71,8 @@ export interface Learned {
   /** The constants that a live binding receives, if they were asked for. */
   readonly constants?: readonly { readonly name: string; readonly shape: Shape }[] | undefined;
   readonly messages: readonly Variant[];
-  readonly actions: readonly LearnedAction[];
-  /** The choices that depend on the state, by action. */
-  readonly choices: ReadonlyMap<string, readonly LearnedChoice[]>;
+  /** The actions as the handlers of a live binding get them, if they were asked for. */
+  readonly handled?: LearnedActions | undefined;
   readonly nameSets: readonly NameSet[];
 }
 
@@ -74,8 +80,8 @@ export interface LearnOptions {
   readonly maxStates: number;
   /** If the model exceeds `maxStates`, use the states found so far instead of failing. The header then says so. */
   readonly partial?: boolean;
-  /** Also finds the shapes of the constants. */
-  readonly constants?: boolean;
+  /** Also finds the shapes of the constants, and the actions of the handlers. */
+  readonly live?: boolean;
   readonly onProgress?: (p: Progress) => void;
 }
 
@@ -126,8 +132,19 @@ export function learn(model: Model, options: LearnOptions): Learned {
   if (search.visited.count === 0) throw usageError('The types would be empty: the model has no initial state');
   const witnesses = new Witnesses(model);
   // Both can add kinds of message.
-  const actions = learnedActions(program.instances, shapes);
-  const constants = options.constants === true ? learnedConstants(model, shapes) : undefined;
+  const actions = learnedActions(program.instances, (values) => shapes.of(values));
+  const constants = options.live === true ? learnedConstants(model, shapes) : undefined;
+  const handled = options.live === true ? handledInstances(program) : undefined;
+  const infer = (action: string, { name, sets }: Choice): readonly Shape[] => {
+    const chosen = states.flatMap((state) => witnesses.of(state, action, [fieldName(name)]) ?? []);
+    const values = [...new Set(chosen.flatMap((one) => one.values[0] ?? []))];
+    if (values.length === 0) return [];
+    // The code must also be offered the elements for which the action is disabled.
+    const sources = variables.filter((v) => sets.flatMap(variablesIn).includes(v.name)).flatMap(({ shape }) => elementShapes(shape));
+    const source = sources.find(({ known }) => values.every((value) => known.has(value)));
+    // These values may be in no state, so they must not widen the types of the messages.
+    return [source ?? new Shapes(model.heap).of(values)];
+  };
   return {
     module: model.module.name,
     states: search.visited.count,
@@ -139,16 +156,11 @@ export function learn(model: Model, options: LearnOptions): Learned {
     constants,
     messages: [...shapes.messages.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, variant]) => variant),
     actions,
-    choices: withShapes(choices, variables, (action, { name, sets }) => {
-      const chosen = states.flatMap((state) => witnesses.of(state, action, [fieldName(name)]) ?? []);
-      const values = [...new Set(chosen.flatMap((one) => one.values[0] ?? []))];
-      if (values.length === 0) return [];
-      // The code must also be offered the elements for which the action is disabled.
-      const sources = variables.filter((v) => sets.flatMap(variablesIn).includes(v.name)).flatMap(({ shape }) => elementShapes(shape));
-      const source = sources.find(({ known }) => values.every((value) => known.has(value)));
-      // These values may be in no state, so they must not widen the types of the messages.
-      return [source ?? new Shapes(model.heap).of(values)];
-    }),
+    choices: withShapes(choices, variables, infer),
+    handled: handled && {
+      actions: learnedActions(handled, (values) => shapeBeside(actions, values, model.heap)),
+      choices: withShapes(choicesByAction(handled, model.next?.name), variables, infer),
+    },
     nameSets: nameSets(model),
   };
 }
@@ -188,15 +200,22 @@ function learnedConstants(model: Model, shapes: Shapes): Learned['constants'] {
 type Instances = ReturnType<typeof compileProgram>['instances'];
 
 /** Returns one action for each name and parameter list, in the order of the next-state relation. */
-function learnedActions(instances: Instances, shapes: Shapes): readonly LearnedAction[] {
+function learnedActions(instances: Instances, shapeOf: (values: ReadonlySet<number>) => Shape): readonly LearnedAction[] {
   const actions = groupBy(instances, ({ name, parameters }) => JSON.stringify([name, ...parameters.map((p) => p.name)]));
   return [...actions.values()].map((own) => ({
     name: own[0].name,
     parameters: own[0].parameters.map(({ name }, i) => {
       const values = new Set(own.flatMap(({ parameters }) => parameters[i]?.value ?? []));
-      return { name, shape: shapes.of(values), values };
+      return { name, shape: shapeOf(values), values };
     }),
   }));
+}
+
+/** Reuses the shape of a parameter with the same values. Other values must not widen the messages, because existing code uses their types. */
+function shapeBeside(actions: readonly LearnedAction[], values: ReadonlySet<number>, heap: Heap): Shape {
+  const parameters = actions.flatMap((action) => action.parameters);
+  const same = parameters.find((p) => p.values?.size === values.size && [...p.values].every((value) => values.has(value)));
+  return same?.shape ?? new Shapes(heap).of(values);
 }
 
 function nameSets(model: Model): readonly NameSet[] {

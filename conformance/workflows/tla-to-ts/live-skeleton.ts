@@ -31,10 +31,14 @@ export function liveSkeleton(input: SkeletonInput): Skeleton {
   const system: Class = {
     name: scope.add(learned.module.replace(/^./, (letter) => letter.toUpperCase())),
     fields: learned.variables.map(({ name, shape }) => ({ variable: name, identifier: members.add(name), shape })),
-    methods: stubsOf(learned, emitter, (action) => members.add(methodName(action))),
+    methods: stubsOf(learned.handled ?? learned, emitter, (action) => members.add(methodName(action))),
   };
   const exported = bindingName(input, scope);
-  return { code: codeText(input, emitter, system), binding: bindingText(input, system, exported), test: testText(input, exported) };
+  return {
+    code: codeText(input, emitter, system),
+    binding: bindingText(input, system, exported, emitter.handlerType()),
+    test: testText(input, exported),
+  };
 }
 
 /** Converts "TMCommit" to "tmCommit", and "send_ack" to "sendAck". */
@@ -85,10 +89,11 @@ ${stubs.join('\n\n')}
 `;
 }
 
-function bindingText(input: SkeletonInput, { name, fields, methods }: Class, exported: string): string {
+function bindingText(input: SkeletonInput, { name, fields, methods }: Class, exported: string, actionType: string): string {
   const file = `src/${input.name}.ts`;
-  const cases = methods.map(({ action, identifier, parameters }) => {
-    return `      case ${quoted(action)}:\n        return system.${identifier}(${parameters.map((p) => p.argument).join(', ')});`;
+  const handlers = methods.map(({ action, identifier, parameters }) => {
+    const call = `system.${identifier}(${parameters.map((p) => p.argument).join(', ')})`;
+    return `    ${propertyName(action)}: (${parameters.length === 0 ? 'system' : 'system, a'}) => ${call},`;
   });
   const renamed = methods
     .filter(({ action, identifier }) => identifier !== methodName(action))
@@ -96,9 +101,9 @@ function bindingText(input: SkeletonInput, { name, fields, methods }: Class, exp
   return `/** Connects ${file} to ${input.spec}. If you already have a class, import it instead, and adapt the fields below. */
 import { liveBinding } from 'lockstep-consensus/live';
 import { ${name} } from './${file}';
-import type { Action, Constants } from './types.ts';
+import type { ${[actionType, 'Constants'].sort().join(', ')} } from './types.ts';
 
-export const ${exported} = liveBinding<${name}, Action, Constants>({
+export const ${exported} = liveBinding<${name}, ${actionType}, Constants>({
   protocol: ${quoted(input.name)},
   spec: ${quoted(input.spec)},
   models: ${modelsText(input)},
@@ -106,10 +111,8 @@ export const ${exported} = liveBinding<${name}, Action, Constants>({
   create: (constants) => new ${name}(constants),
 
   // The check also tries the disabled actions, because that is how it finds a missing guard.
-  act: (system, a) => {
-    switch (a.type) {
-${cases.join('\n')}
-    }
+  handlers: {
+${handlers.join('\n')}
   },
 
   // The specification's variables. A set can be an array or a Set, and a function can be an object or a Map.

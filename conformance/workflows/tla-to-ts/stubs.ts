@@ -4,7 +4,7 @@ import { fieldName } from '../../runner/index.ts';
 import { groupBy } from '../../support/index.ts';
 import { type Emitter, member, quoted } from './emit.ts';
 import { camel, Identifiers } from './identifiers.ts';
-import type { Learned, LearnedAction } from './learn.ts';
+import type { Learned, LearnedAction, LearnedActions } from './learn.ts';
 
 export interface SkeletonInput {
   readonly learned: Learned;
@@ -47,12 +47,12 @@ export interface Stub {
 }
 
 /** @param identify returns the identifier for an action's name */
-export function stubsOf({ actions }: Learned, emitter: Emitter, identify: (action: string) => string): readonly Stub[] {
+export function stubsOf({ actions }: LearnedActions, emitter: Emitter, identify: (action: string) => string): readonly Stub[] {
   return [...groupBy(actions, (a) => a.name)].map(([action, variants]) => {
     const scope = new Identifiers(['state']);
     const parameters =
       variants.length > 1
-        ? [{ name: 'action', type: `Extract<Action, { type: ${quoted(action)} }>`, argument: 'a' }]
+        ? [{ name: 'action', type: `Extract<${emitter.handlerType()}, { type: ${quoted(action)} }>`, argument: 'a' }]
         : variants
             .flatMap((variant) => variant.parameters)
             .map((p) => ({ name: scope.add(p.name), type: emitter.type(p.shape), argument: member('a', fieldName(p.name)) }));

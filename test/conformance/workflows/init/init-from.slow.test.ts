@@ -84,6 +84,27 @@ describe('with --live', () => {
     },
   );
 
+  test('actions that share a helper get their own methods, and the project passes once they are written', async () => {
+    const text = `---- MODULE Player ----
+VARIABLES paused, volume
+Init == paused = FALSE /\\ volume = 1
+Settle(p, v) == paused' = p /\\ volume' = v
+Pause == Settle(TRUE, volume)
+2nd_wind == Settle(FALSE, volume)
+SetVolume(type) == Settle(paused, type)
+Admin == Pause \\/ 2nd_wind
+Next == Admin \\/ \\E n \\in {1, 2} : SetVolume(n)
+====`;
+    folder.write({ 'Player.tla': text });
+    for (const project of ['p', 'q']) await folder.run(['init', project, '--from', 'Player.tla', '--live']);
+    expect(await compare('p')).toMatch(/Pause is not written yet.*code: \S*src\/player\.ts:\d+/s);
+    const bodies = ['this.paused = true;', 'this.paused = false;', 'this.volume = type;'];
+    const stubs = folder.read('q/src/player.ts').replace(/^import \{ notWritten.*/m, '');
+    folder.write({ 'q/src/player.ts': bodies.reduce((code, body) => code.replace(/notWritten\(.*/, body), stubs) });
+    expect(compiled(folder.path).complaints).toEqual([]);
+    expect(await compare('q')).toContain('take the same steps in all 4 reachable states');
+  });
+
   test('for a class generated from a specification, a constant that is a set of sets is typed as an array of arrays', async () => {
     const text = SPEC.replace('\nCONSTANT Client', ', Naturals\nCONSTANTS Client, Groups, Mode, Any, Rank(_)\nOne(c) == 1');
     const config = `${CONFIG}CONSTANTS Groups = {{c1}, {c2}} Mode = "fair" Any <- Nat Rank <- One\n`;

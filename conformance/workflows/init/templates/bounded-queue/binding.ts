@@ -43,7 +43,10 @@ export const boundedQueue = liveBinding<System, Action, Constants>({
     received: new Map(Producer.map((p) => [p, 0])),
   }),
   // An action that is not enabled must change nothing.
-  act: (system, a) => (a.type === 'Put' ? produce(system, a.p) : consume(system)),
+  handlers: {
+    Put: (system, { p }) => produce(system, p),
+    Take: consume,
+  },
   read: ({ ring, sent, received }) => ({ queue: ring.items(), sent, received }),
   source: 'src/ring.ts',
 });

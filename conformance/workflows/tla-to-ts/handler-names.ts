@@ -1,0 +1,57 @@
+/**
+ * Chooses the definitions that get a handler. A binding may handle any definition on the way from Next to a step. This takes the outermost
+ * one that is not a mere list of other actions, because that is the operation that a caller of the code knows.
+ */
+import type { ActionInstance, ActionLabel, Program, X } from '../../checker/index.ts';
+import { groupBy } from '../../support/index.ts';
+import { alternatives, callee } from './choices.ts';
+
+/** The action instances, with the names and parameters that their handlers get. */
+export function handledInstances({ instances, model }: Program): readonly ActionInstance[] {
+  const helpers = unambiguousHelpers(instances);
+  const paths = instances.map((instance): readonly ActionLabel[] => {
+    const { helper, callers = [] } = instance;
+    if (callers.length === 0 || isEmpty(instance)) return [...callers, helper ?? instance];
+    return helper !== undefined && helpers.has(helper.name) ? [...callers, helper] : callers;
+  });
+  const groups = groupsIn(model.next?.x);
+  // A definition with an unnamed part needs a handler, which then gets its other parts too.
+  for (const path of paths) groups.delete(path.at(-1)?.name ?? '');
+  const named = instances.map((instance, i) => {
+    const { name, parameters } = paths[i]?.find((label) => !groups.has(label.name)) ?? instance;
+    return { ...instance, name, parameters };
+  });
+  const withSteps = new Set(named.filter((instance) => !isEmpty(instance)).map(({ name }) => name));
+  return named.filter((instance) => !isEmpty(instance) || !withSteps.has(instance.name));
+}
+
+/** True for an action under an \E over an empty set, whose parameters are unknown. */
+const isEmpty = ({ root, x }: ActionInstance): boolean => root !== x;
+
+/** The helpers whose constant arguments identify their caller. The runner accepts a handler for no other helper. */
+function unambiguousHelpers(instances: readonly ActionInstance[]): ReadonlySet<string | undefined> {
+  const values = (label: ActionLabel | undefined): string => `${label?.parameters.map(({ value }) => value)}`;
+  const uses = instances.map(({ helper, callers }) => ({ helper, caller: callers?.at(-1) }));
+  const unambiguous = [...groupBy(uses, ({ helper }) => helper?.name)].filter(([, own]) =>
+    [...groupBy(own, ({ helper }) => values(helper)).values()].every((same) =>
+      same.every(({ caller }) => caller?.name === own[0].caller?.name && values(caller) === values(same[0].caller)),
+    ),
+  );
+  return new Set(unambiguous.map(([name]) => name));
+}
+
+/** The definitions below `next` that list alternatives. This reads the text, so that the size of a constant set cannot change a name. */
+function groupsIn(next: X | undefined): Set<string> {
+  const calledBy = (body: X | undefined) => (body === undefined ? [] : alternatives(body, []).flatMap(({ x }) => callee(x) ?? []));
+  const definitions = new Set(calledBy(next));
+  for (const { body } of definitions) for (const op of calledBy(body)) definitions.add(op);
+  return new Set([...definitions].filter(({ body }) => isGroup(body)).map(({ name }) => name));
+}
+
+/** True for a disjunction or an \E, and for a call that only passes its parameters on to one. */
+function isGroup(body: X | undefined): boolean {
+  if (body === undefined) return false;
+  if (alternatives(body, [])[0]?.x !== body) return true;
+  const op = callee(body);
+  return body.k === 'call' && !op?.recursive && body.args.every((a) => a.k === 'ref' && a.sym.k === 'param') && isGroup(op?.body);
+}
