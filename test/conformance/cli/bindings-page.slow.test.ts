@@ -76,6 +76,29 @@ test("the example code on the manual's two pages about bindings compiles without
     expect(compiled(path)).toEqual({ files: ['binding.ts', 'lock.test.ts', 'lock.ts'], complaints: [] });
 });
 
+test.each<[string, string | RegExp, string, RegExp]>([
+  ['a missing handler', /^ {4}Release: .*\n/m, '', /Release/],
+  ['an unknown handler', 'handlers: {', 'handlers: { Steal: () => {},', /Steal/],
+  ['a misspelled parameter', '{ c }', '{ client: c }', /client/],
+  ['a parameter of the wrong type', 'lock.acquire(c)', 'lock.acquire(c.toFixed())', /toFixed/],
+])("%s in the manual's binding is a compile error", (_, from, to, complaint) => {
+  expect(compiled(project(live, ['binding.ts', from, to]).path).complaints).toEqual([expect.stringMatching(complaint)]);
+});
+
+test("the manual's async bindings compile, including the snippet about calls that wait", () => {
+  const folder = project(live);
+  folder.write({
+    'call.ts': live.block('// call.ts'),
+    'bank.ts': races.block('// bank.ts'),
+    'mutex.ts': `import { liveBinding, type World } from 'lockstep-consensus/live';
+declare class Mutex { acquire(): Promise<() => void> }
+export const mutex = liveBinding({
+  spec: 'Mutex.tla',
+${races.block('// a binding of a mutex, whose acquire() resolves to a function that releases it')}});`,
+  });
+  expect(compiled(folder.path)).toEqual({ files: expect.arrayContaining(['bank.ts', 'call.ts', 'mutex.ts']), complaints: [] });
+});
+
 test("the manual's buggy example lock fails with the report that the manual shows, and passes after its one-line fix", async () => {
   const text = live.block('FairLock/default: The code takes Acquire(c1) here, the specification does not.');
   expect(await failure(compare(project(live)))).toBe(text);
@@ -83,7 +106,7 @@ test("the manual's buggy example lock fails with the report that the manual show
 });
 
 test("the manual's example lock conforms to its specification when the binding maps one method call to two TLA+ steps", async () => {
-  const reports: Edit = ['binding.ts', /^ {2}act: .*\n/m, live.block('// binding.ts, with several steps')];
+  const reports: Edit = ['binding.ts', /^ {2}handlers: \{\n.*?^ {2}\},\n/ms, live.block('// binding.ts, with several steps')];
   const requeues: Edit = [
     'lock.ts',
     'this.holder = this.waiting.shift();',
@@ -104,8 +127,7 @@ test("checking the manual's buggy bank example prints the failure report that th
     'bank.ts': races.block('// bank.ts'),
   });
   const report = await failure(compare(folder, 'none', 'bank.ts'));
-  for (const first of ['A shortest path there, 5 steps:', 'Deposit(b): db.set(1) runs and returns:'])
-    expect(report).toContain(races.block(first));
+  for (const first of ['The path there, 4 steps:', 'Deposit(b): db.set(1) runs and returns:']) expect(report).toContain(races.block(first));
 });
 
 test("the manual's call with a timeout passes on the virtual clock, and fails if the timeout is 1 ms longer", async () => {
