@@ -181,7 +181,7 @@ module.exports = {
   options: {
     doNotFollow: { path: 'node_modules' },
     // These are users' projects, whose packages are not installed here.
-    exclude: '^conformance/bindings/other-rafts/',
+    exclude: '^(conformance/bindings/other-rafts|scripts/bench/libraries)/',
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

@@ -1,6 +1,7 @@
 /**
  * Times the model checker against TLC, as whole processes. docs/benchmarks.md lists the options and the method, and `--write` writes its tables.
  * With `--adapters`, it measures `conform` with a child process instead. With `--conform-beside`, it times `conform` against another clone.
+ * With `--fast-check`, it times Lockstep against fast-check's model tests.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { parseArgs } from 'node:util';
 import { adapterFigures } from './bench/adapters.ts';
 import { conformFigures } from './bench/conform.ts';
 import { ENGINES, engineOf, PEER, type Places, tlcVersion } from './bench/engines.ts';
+import { fastCheckFigures } from './bench/fast-check.ts';
 import { GROUPS, idle, type Task, tasks } from './bench/models.ts';
 import { commitText, machineText } from './bench/process.ts';
 import { measure, readMeasured } from './bench/runs.ts';
@@ -60,6 +62,7 @@ async function main(scratch: string): Promise<void> {
       peer: { type: 'string' },
       json: { type: 'string' },
       adapters: { type: 'boolean', default: false },
+      'fast-check': { type: 'boolean', default: false },
       'conform-beside': { type: 'string' },
       every: { type: 'string', default: '1' },
       'no-runs': { type: 'boolean', default: false },
@@ -70,6 +73,10 @@ async function main(scratch: string): Promise<void> {
   if (values.adapters) {
     const text = await adapterFigures(resolve(values.bin), scratch, rounds, machine(` (${commitText()})`));
     return publish(text, values.write, 'bench -- --adapters');
+  }
+  if (values['fast-check']) {
+    const text = await fastCheckFigures(root, scratch, rounds, machine(` (${commitText()})`));
+    return publish(text, values.write, 'bench -- --fast-check');
   }
   if (values['conform-beside'] !== undefined) {
     if (values.write) throw new Error('--write cannot be used with --conform-beside, because the page describes one build');
