@@ -220,8 +220,8 @@ export class LiveModel implements Running<number, Edge> {
     if (ahead !== undefined) yield* ahead;
     const [first] = states;
     if (first === undefined) return;
-    // In this process a batch saves nothing, and would run many states beyond a difference.
-    const batch = this.description.handlers === undefined ? BATCH : 1;
+    // For a single system in this process, a batch would only run many states beyond a difference.
+    const batch = (this.description.command ?? this.description.network) === undefined ? 1 : BATCH;
     if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, batch)));
     // After a crash, the driver may not have reached all nodes of the first state.
     while (!this.isPrepared(first)) yield* graph.expand(this.missing([first]));
