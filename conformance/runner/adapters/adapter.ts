@@ -2,9 +2,8 @@
 import { TlaError } from '../../checker/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { suggestion } from '../compare/misfit.ts';
-import type { Action, Fields } from './contract.ts';
+import type { Action, Fields, Scheduling } from './contract.ts';
 import type { Returns } from './returns.ts';
-import type { Scheduling } from './scheduler.ts';
 import { fromJson } from './to-json.ts';
 import type { World } from './world.ts';
 

@@ -6,6 +6,7 @@ import { Random } from '../../checker/index.ts';
 import type { Waiting } from '../compare/waiting.ts';
 import { isFailure, isFields, isList, type Json, type Observation, type Reply } from './contract.ts';
 import { type Edge, edgesFrom, edgesTo, type Graph, type Local, merged, type Route } from './graph.ts';
+import { PENDING } from './moves.ts';
 
 /** The most paths to try if the system has no key, and if it has one. */
 const PATHS = { withoutKey: 3000, withKey: 300 } as const;
@@ -16,8 +17,12 @@ const BATCH = 50;
 /** Returns a short path on which the system does not behave as recorded, if it finds one. @param isKeyless true to ignore the keys */
 export function* audit(graph: Graph, isKeyless: boolean, onProgress: () => void): Waiting<Route | undefined> {
   const random = Random.forRun(1, 0);
-  const others = graph.expanded.flatMap(edgesFrom).filter((edge) => edge.to !== undefined && merged(edge.to).via !== edge);
-  const count = Math.min(isKeyless || graph.roots[0]?.seen.key === undefined ? PATHS.withoutKey : PATHS.withKey, 50 * others.length);
+  const others = graph.expanded
+    .flatMap(edgesFrom)
+    .filter((edge) => edge.to !== undefined && merged(edge.to).via !== edge && isReplayable(edge));
+  // Most edges of a race only reorder its moves, so they do not count.
+  const size = graph.options.driver.isUnprovable ? others.filter(({ to }) => to?.seen.isBusy !== true).length : others.length;
+  const count = Math.min(isKeyless || graph.roots[0]?.seen.key === undefined ? PATHS.withoutKey : PATHS.withKey, 50 * size);
   for (let done = 0; done < count; done += BATCH) {
     const paths = Array.from({ length: BATCH }, () => randomPath(random, others));
     const found = yield* firstSurprise(graph, paths, isKeyless);
@@ -32,10 +37,16 @@ export function* audit(graph: Graph, isKeyless: boolean, onProgress: () => void)
 
 type Path = readonly Edge[];
 
+/** False if the limit on variants has merged states whose pending timers may differ, so that the recorded moves would not fit. */
+function isReplayable({ to }: Edge): boolean {
+  if (to === undefined || to.seen.key === merged(to).seen.key) return true;
+  return [to, merged(to)].every(({ seen }) => seen.actions?.some((move) => PENDING in move) !== true);
+}
+
 function randomPath(random: Random, starts: readonly Edge[]): Path {
   let edge = random.pick(starts);
   const path = edge === undefined ? [] : [...edgesTo(edge.from)];
-  for (let left = 1 + random.below(random.pick(LENGTHS) ?? 1); edge?.to !== undefined && left >= 0; left--) {
+  for (let left = 1 + random.below(random.pick(LENGTHS) ?? 1); edge?.to !== undefined && isReplayable(edge) && left >= 0; left--) {
     path.push(edge);
     edge = random.pick(edgesFrom(merged(edge.to)));
   }

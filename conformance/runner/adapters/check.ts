@@ -15,8 +15,8 @@ import { VARIANTS } from './merge.ts';
 import { LiveModel, type ModelOptions } from './model.ts';
 import { MAX_MOVES } from './moves.ts';
 import { sampleRoutes } from './outside.ts';
-import { firstStuck, firstWaiting, NEVER_RETURNS, waitingTypes } from './stuck.ts';
-import { uncalledActions } from './uncalled.ts';
+import { firstStuck, firstWaiting, MAY_WAIT, NEVER_RETURNS, waitingTypes } from './stuck.ts';
+import { isChoiceOfCode, uncalledActions } from './uncalled.ts';
 
 export interface LiveCheck extends Omit<ModelOptions, 'apart'> {
   /** Runs the exhaustive search or the walks. @param isSecond true for the search of races that follows the search of single calls */
@@ -90,6 +90,10 @@ function* withKnownNames(program: Program, binding: LiveBinding, options: LiveCh
   const { result } = second;
   // The names are not to blame if the code gets no further with them.
   if (first.result.divergence && result.divergence && result.transitions <= first.result.transitions) return first;
+  if (first.result.verdict === 'identical' && isChoiceOfCode(program, uncalled, first.live, second.live)) {
+    const unproved = [...reasonsOf(first.live), `the code never took ${uncalled.join(', ')}`].join(', and ');
+    return { ...first, result: { ...first.result, complete: false, unproved } };
+  }
   const note = `the code never took ${uncalled.join(', ')} under a helper's name, so it got the names of the helper's callers`;
   return result.live === undefined ? second : { ...second, result: { ...result, live: { ...result.live, notes: [note] } } };
 }
@@ -156,7 +160,7 @@ function failStuckCall({ graph, description }: LiveModel, { single, isWalk }: St
   const waiting = firstWaiting(graph, waitingTypes(single?.graph ?? graph));
   if (waiting === undefined) return false;
   const why = single === undefined ? 'and no later action ends its wait' : 'although it always does without a race';
-  waiting.edge.failure = { error: `${actionText(waiting.call)} does not return, ${why}. If that is right, start it with \`world.calls\`` };
+  waiting.edge.failure = { error: `${actionText(waiting.call)} does not return, ${why}. ${MAY_WAIT}` };
   return true;
 }
 
@@ -198,6 +202,7 @@ function reasonsOf({ graph, description, variants, merger, variables, uncompared
   const reasons = [
     driver.pending,
     uncompared,
+    description.handlers && driver.isAsync && !description.races && !description.hasRaces ? 'its async calls never overlapped' : undefined,
     sampled ?? (apart.length > 0 ? KEY_IS_WRONG : undefined),
     variables.hasKeys ? driver.gap : NO_KEY,
   ];

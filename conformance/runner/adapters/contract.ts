@@ -144,6 +144,20 @@ export interface Setting {
   readonly timeout: number;
 }
 
+/** The settings of the scheduler for one search. */
+export interface Scheduling {
+  /** The number of calls that may overlap. If it is undefined, each call runs alone, and wrapped calls complete at once. */
+  readonly overlap: number | undefined;
+  /** True if the global timers and clocks are virtual. Only then can the scheduler tell that a call waits for a later action. */
+  readonly isVirtual: boolean;
+  /** True if the scheduler fires the timers, and false if only `world.advance` does. */
+  readonly firesTimers: boolean;
+  /** The milliseconds by which a timer may be late. */
+  readonly lateness: number | undefined;
+  readonly neverOverlap: readonly (readonly [string, string])[];
+  readonly comparesResults: boolean;
+}
+
 export function isFailure(seen: Observation | Failure): seen is Failure {
   return 'error' in seen;
 }

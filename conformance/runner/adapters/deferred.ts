@@ -30,6 +30,8 @@ const MAX_CALLBACKS = 200;
 const CLOSING_TURNS = 3;
 /** After this many turns, the wait sleeps for a millisecond in each turn. */
 const BUSY_TURNS = 100;
+/** Code that calls `setImmediate` in this many turns of one wait counts as polling. */
+const POLLING_TURNS = 20;
 /** How long a patient wait lasts, at least. */
 const PATIENT_MS = 200;
 
@@ -46,6 +48,8 @@ export class Work {
   /** True if the runner also waits a while for timers, sockets and processes. */
   readonly isPatient: boolean;
   readonly clock: Clock | undefined;
+  /** Called if the code seems to poll with `setImmediate`. */
+  onPolling: (() => void) | undefined;
   /** The option of the binding that cannot be combined with `clock`, if it has one. */
   readonly excludesClock: string | undefined;
 
@@ -132,9 +136,14 @@ export class Tracker {
    */
   *drain(work: Work, seconds: number, waits: (hasOpen: boolean) => boolean): Waiting<boolean> {
     const deadline = performance.now() + seconds * 1000;
-    for (let turn = 0; ; turn++) {
+    for (let turn = 0, polls = 0; ; turn++) {
       yield* awaited(turn < BUSY_TURNS ? setImmediate() : setTimeout(1));
       const open = [...work.open.values()].filter(isOpen);
+      const { onPolling } = work;
+      if (onPolling !== undefined && open.some(({ type }) => type === 'Immediate') && ++polls % POLLING_TURNS === 0) {
+        this.run(work, onPolling);
+        turn = 0;
+      }
       if (this.hasGivenUp || !open.some(endsSoon)) {
         if (this.run(work, () => work.clock?.step())) turn = 0;
         else if (!waits(open.length > 0)) {

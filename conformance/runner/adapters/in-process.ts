@@ -17,6 +17,7 @@ import {
   type Observation,
   type Reply,
   type Request,
+  type Scheduling,
   type Setting,
   type Tried,
 } from './contract.ts';
@@ -25,7 +26,8 @@ import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from 
 import { callsOf } from './moves.ts';
 import { Outside } from './outside.ts';
 import { withoutResult, withResult } from './returns.ts';
-import { type Context, type Scheduled, Scheduler, type Scheduling, Seen } from './scheduler.ts';
+import { type Context, type Move, type Scheduled, Scheduler } from './scheduler.ts';
+import { Seen } from './seen.ts';
 import { fromJson, requireActions, requireFields, toJson } from './to-json.ts';
 import { isPromise, Stuck, Waiter } from './waiter.ts';
 import { Surroundings } from './world.ts';
@@ -50,7 +52,7 @@ interface Instance {
 }
 
 interface Attempt extends Tried {
-  readonly move: Scheduler['move'] | undefined;
+  readonly move: Move | undefined;
 }
 
 /** The parts of a key that a report can name: the system's fields unless it has its own key, and the pending wrapped calls. */
@@ -61,8 +63,6 @@ interface KeyParts {
 
 const VIRTUAL_CLOCK = 'the clock was virtual, so a bug that needs other timing or other random numbers may be missed';
 const STILL_WAITS = 'some calls of `act` were left waiting for a later action or for `world.advance`';
-const FIRED_TIMERS =
-  "Lockstep fired the timers, because no action called `world.advance`. To stop the time instead, set `clock: 'virtual'`";
 
 /** The options for which a report must not advise `clock`. */
 const EXCLUDE_CLOCK = ['concurrency', 'copy'] as const;
@@ -71,10 +71,6 @@ export class InProcess implements Driver {
   gap: string | undefined;
   isKeyPartial = false;
   private readonly seen: Seen = new Seen();
-  /** The types of the calls that have waited for a later action. */
-  private readonly waited: Set<string> = new Set();
-  private usesClock = false;
-  private usesTimers = false;
   private isProbed = false;
   private scheduling: Scheduling;
   private readonly waiter: Waiter;
@@ -91,13 +87,13 @@ export class InProcess implements Driver {
     this.adapter = adapter;
     this.setting = setting;
     this.scheduling = schedulingOf(adapter, overlap);
-    this.waiter = new Waiter(setting.timeout);
+    this.waiter = new Waiter(setting.timeout, adapter.handlers !== undefined);
     if (adapter.clock !== undefined) this.gap = VIRTUAL_CLOCK;
     if (overlap !== undefined) this.gap = `only groups of up to ${overlap} overlapping calls were tried`;
   }
 
   get pending(): string | undefined {
-    return this.waiter.tracker.pending ?? (this.waited.size > 0 && this.adapter.handlers === undefined ? STILL_WAITS : undefined);
+    return this.waiter.tracker.pending ?? (this.seen.waiting.size > 0 && this.adapter.handlers === undefined ? STILL_WAITS : undefined);
   }
 
   get isAsync(): boolean {
@@ -106,26 +102,16 @@ export class InProcess implements Driver {
 
   get isUnprovable(): boolean {
     const { isVirtual, overlap } = this.scheduling;
-    return this.adapter.handlers !== undefined && isVirtual && (this.isAsync || this.usesClock || overlap !== undefined);
+    return this.adapter.handlers !== undefined && isVirtual && (this.isAsync || this.seen.usesClock || overlap !== undefined);
   }
 
   get note(): string | undefined {
-    return this.seen.hasFiredTimer && this.scheduling.isVirtual ? FIRED_TIMERS : undefined;
+    return this.seen.timerNote(this.scheduling);
   }
 
   notTried(hasRaces: boolean): readonly string[] {
-    const { adapter, scheduling, seen, waited, usesTimers } = this;
-    const hasHandlers = adapter.handlers !== undefined;
-    const isTimeFrozen = !scheduling.firesTimers && seen.ticks.size === 0;
-    const names = (types: ReadonlySet<string>): string => [...types].sort().join(', ');
-    return [
-      seen.isAsync && (!hasRaces || adapter.concurrency === 1) && 'overlapping calls, although the code is async',
-      ...scheduling.neverOverlap.map(([a, b]) => `${a} overlapping ${b} (\`neverOverlap\`)`),
-      usesTimers && isTimeFrozen && 'timers with a delay, because no action moved the time',
-      usesTimers && !isTimeFrozen && scheduling.lateness === undefined && 'late timers (`lateTimers`)',
-      hasHandlers && seen.returning.size > 0 && `comparing the results of ${names(seen.returning)} (\`returns\`)`,
-      hasHandlers && waited.size > 0 && `comparing when the waiting calls of ${names(waited)} return, unless \`read\` shows it`,
-    ].filter((text) => text !== false);
+    const { adapter, scheduling, seen } = this;
+    return [...seen.notTried(scheduling, hasRaces && adapter.concurrency !== 1), ...(adapter.handlers ? seen.notCompared() : [])];
   }
 
   *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
@@ -215,7 +201,7 @@ export class InProcess implements Driver {
         if (error instanceof Stuck) break;
       }
     }
-    this.waited.clear();
+    this.seen.waiting.clear();
     this.scheduling = { ...scheduling, firesTimers: seen.ticks.size === 0 };
   }
 
@@ -353,6 +339,7 @@ export class InProcess implements Driver {
     this.worlds.add(around.world);
     const excludesClock = EXCLUDE_CLOCK.find((option) => this.adapter[option] !== undefined);
     const work = new Work(isPatient, this.scheduling.isVirtual ? scheduler.clock : undefined, excludesClock);
+    if (this.scheduling.isVirtual) work.onPolling = () => scheduler.unblock();
     // The code gets copies, because it may keep and change them.
     const create = (): unknown => this.adapter.create(fromJson(this.setting.constants), around.world);
     const result = toJson(this.adapter.returns?.initial, '`returns.initial`');
@@ -384,15 +371,14 @@ export class InProcess implements Driver {
     while (overlap === undefined && scheduler.awaitsTimer) yield* waiter.perform(work, () => scheduler.fireTimer(), caller);
     const effects = scheduler.finish(around.end(), scheduled);
     if (scheduler.result !== undefined) instance.result = scheduler.result;
-    for (const { type } of effects.waits ?? []) this.waited.add(type);
     this.noteClock(instance);
     return effects;
   }
 
   private noteClock({ scheduler: { clock } }: Instance): void {
-    this.usesTimers ||= clock.hasHadTimer;
-    this.usesClock ||= clock.isUsed && this.scheduling.isVirtual;
-    if (this.usesClock) this.gap ??= VIRTUAL_CLOCK;
+    this.seen.usesTimers ||= clock.hasHadTimer;
+    this.seen.usesClock ||= clock.isUsed && this.scheduling.isVirtual;
+    if (this.seen.usesClock) this.gap ??= VIRTUAL_CLOCK;
   }
 
   /** Calls a function of the binding that only looks at the system, so that it sees the system's time. */

@@ -198,6 +198,9 @@ export class LiveModel implements Running<number, Edge> {
     return [
       ...wildcards,
       ...(description.hasRaces ? ['the variables are not compared while calls overlap'] : []),
+      ...(description.hasRaces && description.handlers && this.reported.owed
+        ? ['a race owes only the steps that all of its calls owe']
+        : []),
       ...(variables.hasNetwork ? ['a reported step may be explained by another message, and is not verified if it changes nothing'] : []),
       ...(description.command === undefined ? [] : ['work that outlives an action is noticed only if the adapter reports it']),
     ];
@@ -464,7 +467,7 @@ export class LiveModel implements Running<number, Edge> {
   /** With a network, only the messages of this action count. An older message could otherwise hide a missing or wrong reply. */
   private owed(edge: Edge, to: number): readonly OwedStep<number>[] {
     const { owed, received, sent } = edge;
-    if (owed === undefined || this.owedTested.has(edge)) return NO_STEPS;
+    if (owed === undefined || this.owedTested.has(edge) || this.at(to).open !== undefined) return NO_STEPS;
     this.reported.owed = true;
     const steps = owed.flatMap((action) => this.steps.reported(action));
     if (!this.variables.hasNetwork) return steps;

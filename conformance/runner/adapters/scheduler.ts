@@ -17,30 +17,17 @@ import { TlaError } from '../../checker/index.ts';
 import { messageOf, truncate } from '../../support/index.ts';
 import { isNotWritten } from '../compare/binding.ts';
 import { Clock, type Timer } from './clock.ts';
-import { type Action, BACKGROUND, type Effects, type Json } from './contract.ts';
+import { type Action, BACKGROUND, type Effects, type Json, type Scheduling } from './contract.ts';
 import { actionText } from './graph.ts';
 import { digest } from './key.ts';
 import { callsOf, PENDING, PHASE } from './moves.ts';
 import { UNCHANGED } from './returns.ts';
+import type { Seen } from './seen.ts';
 import { NEVER_RETURNS } from './stuck.ts';
 import { type Task, Tasks } from './tasks.ts';
 import { toJson } from './to-json.ts';
 import { isPromise } from './waiter.ts';
 import { valueText } from './wrap.ts';
-
-/** The settings of the scheduler for one search. */
-export interface Scheduling {
-  /** The number of calls that may overlap. If it is undefined, each call runs alone, and wrapped calls complete at once. */
-  readonly overlap: number | undefined;
-  /** True if the global timers and clocks are virtual. Only then can the scheduler tell that a call waits for a later action. */
-  readonly isVirtual: boolean;
-  /** True if the scheduler fires the timers, and false if only `world.advance` does. */
-  readonly firesTimers: boolean;
-  /** The milliseconds by which a timer may be late. */
-  readonly lateness: number | undefined;
-  readonly neverOverlap: readonly (readonly [string, string])[];
-  readonly comparesResults: boolean;
-}
 
 /** Follows the code through its callbacks, to tell on whose behalf it runs. */
 export interface Context {
@@ -71,6 +58,19 @@ interface Result {
   deliver(): void;
 }
 
+/** What the current move has done. */
+export interface Move {
+  readonly started: Task[];
+  text?: () => string;
+  /** True if its last call has left callbacks, so that a further call in the same tick could make a difference. */
+  isAsync?: boolean;
+  /** The promise of `world.advance`, if the move has called it. */
+  advanced?: Promise<void>;
+  isLate?: true;
+  /** Set if the move has turned out to be impossible. */
+  isVoid?: true;
+}
+
 /** The scheduler's view of a system. */
 export interface Scheduled {
   act(action: Action): unknown;
@@ -81,20 +81,10 @@ export interface Scheduled {
   key(): string;
 }
 
-/** What the schedulers of a search have seen the code do. */
-export class Seen {
-  /** Set once a call has left something to run later, so that calls could overlap. */
-  isAsync = false;
-  hasFiredTimer = false;
-  /** The types of the actions that have moved the time, and of those that have returned a value. */
-  readonly ticks: Set<string> = new Set();
-  readonly returning: Set<string> = new Set();
-}
-
 /** With real clocks, no call starts while this many timers are pending, or they could pile up without bound. */
 const MAX_TIMERS = 6;
 /** With a virtual clock, at most this many timers of a group fire while a wrapped call is held. An interval could overtake it for ever. */
-const MAX_OVERTAKES = 3;
+const MAX_OVERTAKES = 2;
 /** A call that has not returned after this many timers counts as stuck. */
 const MAX_FIRED = 500;
 
@@ -103,8 +93,7 @@ export class Scheduler {
   readonly settings: Scheduling;
   /** With `returns`, the result of the last call that had one. */
   result: Json | undefined;
-  /** What the current move has done. `isVoid` is set if it turned out to be impossible. */
-  move: { started: Task[]; text?: () => string; isAsync?: boolean; movesTime?: true; isLate?: true; isVoid?: true } = { started: [] };
+  move: Move = { started: [] };
   private readonly context: AsyncLocalStorage<Context>;
   private readonly seen: Seen;
   private readonly tasks: Tasks = new Tasks();
@@ -192,17 +181,23 @@ export class Scheduler {
     return !this.settings.neverOverlap.some(([a, b]) => (a === type && isStarted(b)) || (b === type && isStarted(a)));
   }
 
-  /** Released bindings, which have real clocks, hold a call back without `world.skip`. It then returns at once, and changes nothing. */
+  /**
+   * Released bindings, which have real clocks, hold a call back without `world.skip`. Such a call changes nothing when it starts, and
+   * returns at once or before the first call.
+   */
   private startSecond(action: Action, system: Scheduled): Promise<unknown> | undefined {
     if (this.settings.isVirtual) return this.start(action, system);
+    const { move } = this;
     const before = system.key();
+    const first = this.currentTask();
     const ended = this.start(action, system);
     const task = this.currentTask();
-    if (system.key() === before)
-      queueMicrotask(() => {
-        task.isSkipped ||= !task.isRunning;
-      });
-    return ended;
+    if (system.key() !== before) return ended;
+    const excuseIfOver = (): void => {
+      task.isSkipped ||= !task.isRunning;
+    };
+    queueMicrotask(excuseIfOver);
+    return ended?.then(() => this.move === move && first.isRunning && excuseIfOver());
   }
 
   /** @returns a promise for the end of the call, unless it has ended */
@@ -213,11 +208,11 @@ export class Scheduler {
     task.isPending = true;
     // A context slows down every promise, so it is set only where something reads it.
     const made = settings.overlap === undefined ? system.act(action) : this.context.run({ task }, system.act, action);
-    move.isAsync = !move.movesTime && (isPromise(made) || system.hasCallbacks());
+    move.isAsync = move.advanced === undefined && (isPromise(made) || system.hasCallbacks());
     seen.isAsync ||= move.isAsync;
     const end = (value: unknown): void => {
       task.isPending = false;
-      if (value === UNCHANGED || (value === undefined && seen.ticks.has(action.type))) return;
+      if (value === UNCHANGED || (made !== undefined && made === move.advanced)) return;
       if (settings.comparesResults) task.result = toJson(value, `The result of ${action.type}`);
       else if (value !== undefined) seen.returning.add(action.type);
     };
@@ -258,12 +253,17 @@ export class Scheduler {
     });
   }
 
-  /** Records steps for the serial order of the group. @returns false if they are to be compared at once instead */
-  took(steps: readonly Action[]): boolean {
+  /** Records taken or owed steps until the end of the group. @returns false if they are to be compared at once instead */
+  report(kind: 'steps' | 'owed', steps: readonly Action[]): boolean {
     if (this.settings.overlap === undefined || !this.settings.isVirtual || !this.isInMove) return false;
     const task = this.currentTask();
-    task.steps = [...(task.steps ?? []), ...steps];
+    task[kind] = [...(task[kind] ?? []), ...steps];
     return true;
+  }
+
+  /** Runs a callback that the code has passed to a wrapped function, as in `db.transaction(work)`. Its own wrapped calls are held again. */
+  callBack(call: () => unknown): unknown {
+    return this.context.run({ task: this.context.getStore()?.task }, call);
   }
 
   /** Holds a wrapped call until the search completes it. Calls that its target makes belong to it. */
@@ -323,7 +323,7 @@ export class Scheduler {
       task.awaited(`${origin?.madeIn} fires`);
       this.move.text = () => moveText(task, `a timer of ${timer.delay} ms`, 'fires');
     }
-    this.seen.hasFiredTimer = true;
+    this.seen.longestFired = Math.max(this.seen.longestFired, timer.delay);
     this.clock.delay(timer);
     this.clock.fire(timer);
   }
@@ -334,8 +334,8 @@ export class Scheduler {
     if (!isVirtual || (firesTimers && this.isInMove))
       throw new TlaError('config', `world.${isStalled ? 'stall' : 'advance'} needs \`clock: 'virtual'\` in the binding`);
     if (this.isInMove) this.seen.ticks.add(this.currentTask().action.type);
-    this.move.movesTime = true;
-    return this.clock.advance(milliseconds, isStalled);
+    this.move.advanced = this.clock.advance(milliseconds, isStalled);
+    return this.move.advanced;
   }
 
   now(): number {
@@ -355,9 +355,9 @@ export class Scheduler {
     const { settings, tasks, move, held, clock } = this;
     this.isInMove = false;
     // No time passes within a tick. And steps that are compared at once would have to cover both calls.
-    if (move.started.length > 1 && (move.movesTime || effects.steps !== undefined)) move.isVoid = true;
+    if (move.started.length > 1 && (move.advanced !== undefined || effects.steps !== undefined)) move.isVoid = true;
     if (this.failure !== undefined) throw this.failure.error;
-    this.seen.isAsync ||= settings.firesTimers && (clock.timers.size > 0 || this.seen.hasFiredTimer);
+    this.seen.isAsync ||= settings.firesTimers && (clock.timers.size > 0 || this.seen.longestFired >= 0);
     if (settings.overlap === undefined) {
       if (settings.comparesResults) this.keepResult();
       return { ...effects, ...this.closeGroup() };
@@ -365,16 +365,19 @@ export class Scheduler {
     const stuck = settings.isVirtual || held.length + clock.timers.size > 0 ? undefined : tasks.running;
     if (stuck !== undefined) throw new Error(`${stuck.text} ${NEVER_RETURNS}`);
     if (effects.steps !== undefined) this.group.isReported = true;
-    const owed = settings.isVirtual ? undefined : effects.owed;
-    if (!this.isBusy) return { ...effects, owed, calls: this.group.isReported ? [] : tasks.calls(), ...this.closeGroup() };
+    if (!this.isBusy) {
+      for (const { delay } of clock.timers.values()) this.seen.longestLeft = Math.max(this.seen.longestLeft, delay);
+      return { owed: tasks.owed(), ...effects, calls: this.group.isReported ? [] : tasks.calls(), ...this.closeGroup() };
+    }
     const fresh = this.pending().filter((one) => one.madeIn === undefined);
     const now = fresh.length === 0 ? '' : system.key();
     for (const one of fresh) one.madeIn = now;
-    return { ...effects, owed };
+    return effects;
   }
 
   private closeGroup(): Effects {
     this.group = { fired: 0, overtakes: 0 };
+    for (const task of this.tasks.group) if (task.isRunning) this.seen.waiting.add(task.action.type);
     return this.tasks.close();
   }
 
@@ -408,6 +411,13 @@ export class Scheduler {
     if (at >= 0) return () => this.complete(at, true);
     const [timer] = this.tasks.running === undefined ? [] : this.clock.pending();
     return timer && (() => this.clock.fire(timer));
+  }
+
+  /** Lets code go on that polls with `setImmediate`, because the move would otherwise never end. */
+  unblock(): void {
+    const at = this.held.findIndex((call) => !call.isRunning);
+    if (at >= 0) void this.complete(at, true);
+    else if (this.awaitsTimer) this.fireTimer();
   }
 
   /** Describes the wrapped calls that have not returned. */

@@ -5,6 +5,14 @@ import { type Edge, edgesFrom, type Graph, type Local, merged } from './graph.ts
 export const NEVER_RETURNS =
   'never returns. It is deadlocked, or it awaits something that the binding does not wrap. If it should wait for a later action, do not return its promise';
 
+/** Ends the message about a call whose wait no later action ends. */
+export const MAY_WAIT = 'If that is right, start it with `world.calls`';
+
+/** True for the message of a finding that needs the whole graph, so that no replay of one path can confirm it. */
+export function isAboutAllPaths(message: string): boolean {
+  return message.endsWith(MAY_WAIT);
+}
+
 /** Returns the first action after which no sequence of actions lets all calls return. */
 export function firstStuck({ expanded }: Graph): Edge | undefined {
   const before = new Map<Local, Local[]>();

@@ -19,8 +19,9 @@ export class Task {
   isSkipped = false;
   /** With `returns`, its result. It stays undefined for `UNCHANGED`. */
   result: Json | undefined;
-  /** The steps that it has reported with `world.took`. */
+  /** The steps that it has reported with `world.took` and `world.owes`. */
   steps: readonly Action[] | undefined;
+  owed: readonly Action[] | undefined;
   private readonly earlier: readonly Task[];
   /** What it has awaited so far. This stands for its local variables, which no key can see. */
   private readonly trail: string[] = [];
@@ -55,9 +56,9 @@ export class Task {
 
   /** @param isActive true if its code may still run, so that its local variables matter */
   key(isActive: boolean): unknown {
-    const { action, isRunning, isDetached, isSkipped, result, steps } = this;
+    const { action, isRunning, isDetached, isSkipped, result, steps, owed } = this;
     const after = this.after.map((task) => this.earlier.indexOf(task));
-    return [action, after, isRunning, isDetached, isSkipped, { result }, steps, isActive && [this.repeats, ...this.trail]];
+    return [action, after, isRunning, isDetached, isSkipped, { result }, steps, owed, isActive && [this.repeats, ...this.trail]];
   }
 }
 
@@ -104,6 +105,12 @@ export class Tasks {
       }
     }
     return [...calls, ...resumed.map(({ result }) => ({ action: { type: BACKGROUND }, after: [], result }))];
+  }
+
+  /** The steps that all calls of the group owe. A step that only one call owes may be enabled again by the other call. */
+  owed(): readonly Action[] | undefined {
+    const [first, ...others] = this.group.filter((task) => !task.isBackground);
+    return first?.owed?.filter((step) => others.every(({ owed }) => owed?.some((other) => JSON.stringify(other) === JSON.stringify(step))));
   }
 
   /** Ends the group. */

@@ -7,7 +7,7 @@ import { Tracker, type Work } from './deferred.ts';
 /** What the runner waits for. */
 export type Caller = 'create' | 'act' | 'the handler' | 'read' | 'teardown' | 'A wrapped function';
 
-const NO_LOCK = 'It must not wait for a lock or another call';
+const NO_LOCK = 'It must not wait for a lock or another call, or for a virtual timer';
 const IF_LATE: Readonly<Record<Caller, string>> = {
   create: 'If it waits for a virtual timer, call `world.advance` before it waits',
   act: "If it should wait for a later action or a timer, set `clock: 'virtual'`, or do not return its promise",
@@ -18,14 +18,20 @@ const IF_LATE: Readonly<Record<Caller, string>> = {
 };
 const NEVER_IDLE = 'It waits for real I/O or a real timer, or its callbacks never end. Replace that part with a fake';
 
+/** A `teardown` may wait for a call that never ends, while an interval keeps firing. */
+const MAX_TIMERS = 100;
+
 /** The code ran out of time. */
 export class Stuck extends Error {}
 
 export class Waiter {
   readonly tracker: Tracker = new Tracker();
   private readonly seconds: number;
+  private readonly firesTimers: boolean;
 
-  constructor(seconds: number) {
+  /** @param firesTimers true to fire the virtual timers while `create` or `teardown` waits */
+  constructor(seconds: number, firesTimers: boolean) {
+    this.firesTimers = firesTimers;
     this.seconds = seconds;
   }
 
@@ -58,8 +64,14 @@ export class Waiter {
         },
       );
     const needsResult = what === 'create' || what === 'read';
-    if (!(yield* this.tracker.drain(work, this.seconds, (hasOpen) => !call.isOver && (hasOpen || needsResult))))
-      throw this.late(what, needsResult ? IF_LATE[what] : NEVER_IDLE);
+    let timersLeft = this.firesTimers && (what === 'create' || what === 'teardown') ? MAX_TIMERS : 0;
+    const waits = (hasOpen: boolean): boolean => {
+      if (call.isOver) return false;
+      const timer = hasOpen || timersLeft-- <= 0 ? undefined : work.clock?.pending()[0];
+      if (timer !== undefined) this.tracker.run(work, () => work.clock?.fire(timer));
+      return timer !== undefined || hasOpen || needsResult;
+    };
+    if (!(yield* this.tracker.drain(work, this.seconds, waits))) throw this.late(what, needsResult ? IF_LATE[what] : NEVER_IDLE);
     if (call.failure !== undefined) throw call.failure.error;
     return typedAs(call.value);
   }

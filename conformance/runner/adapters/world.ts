@@ -2,7 +2,7 @@
 import { TlaError } from '../../checker/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { type Calls, type StatusNames, TrackedCalls } from './calls.ts';
-import type { Action, Effects, Sent } from './contract.ts';
+import type { Effects, Sent } from './contract.ts';
 import { UNCHANGED } from './returns.ts';
 import type { Scheduler } from './scheduler.ts';
 import { requireActions, toJson } from './to-json.ts';
@@ -69,12 +69,15 @@ export class Surroundings {
       requireControl('setTimeout');
       return (settings.isVirtual ? clock.set(callback, milliseconds) : clock.setExactly(callback, Math.max(0, milliseconds || 0))).id;
     };
-    const steps = (name: string, given: unknown): readonly Action[] => requireActions(toJson(given, name), `The arguments of ${name}`);
+    const report = (name: string, kind: 'steps' | 'owed', given: unknown): void => {
+      const steps = requireActions(toJson(given, `world.${name}`), `The arguments of world.${name}`);
+      if (!scheduler.report(kind, steps)) this.record(name, { [kind]: [...(this.effects[kind] ?? []), ...steps] });
+    };
     this.world = {
       node,
       wrap: (name, target) => {
         requireControl('wrap');
-        return typedAs(wrapped(name, target, (text, perform) => scheduler.intercept(text, perform)));
+        return typedAs(wrapped(name, target, scheduler));
       },
       sleep: (milliseconds) => {
         requireControl('sleep');
@@ -102,11 +105,8 @@ export class Surroundings {
         const one: Sent = { to, message: toJson(message, 'A message'), payload: toJson(payload, 'A payload') };
         this.record('send', { sent: [...(this.effects.sent ?? []), one] });
       },
-      took: (...given) => {
-        const taken = steps('world.took', given);
-        if (!scheduler.took(taken)) this.record('took', { steps: [...(this.effects.steps ?? []), ...taken] });
-      },
-      owes: (...given) => this.record('owes', { owed: [...(this.effects.owed ?? []), ...steps('world.owes', given)] }),
+      took: (...given) => report('took', 'steps', given),
+      owes: (...given) => report('owes', 'owed', given),
     };
   }
 

@@ -11,6 +11,7 @@ import { type Edge, Unfinished } from '../adapters/graph.ts';
 import { digest } from '../adapters/key.ts';
 import { type Description, LiveModel } from '../adapters/model.ts';
 import { IN_A_RACE } from '../adapters/race-report.ts';
+import { isAboutAllPaths } from '../adapters/stuck.ts';
 import { uncalledActions } from '../adapters/uncalled.ts';
 import { finished, type Waiting } from '../compare/waiting.ts';
 import { type Following, FREELY, type NamedTrace, Replayer, type ReplayResult, summary } from './index.ts';
@@ -39,14 +40,16 @@ export class LiveReplayer {
   /** @throws TlaError */
   async run(trace: NamedTrace): Promise<ReplayResult> {
     const { races } = this.binding.live;
-    if (races !== undefined && trace.trace.description?.startsWith(IN_A_RACE)) return this.other('races', races).run(trace);
+    const description = trace.trace.description ?? '';
+    if (isAboutAllPaths(description))
+      return incomplete(trace, 'only a search can show that a call never returns, so run `conform` without a trace');
+    if (races !== undefined && description.startsWith(IN_A_RACE)) return this.other('races', races).run(trace);
     try {
       return await finished(this.attempts(trace));
     } catch (error) {
       this.merged = undefined;
       if (!(error instanceof Unfinished)) throw error;
-      const outcome = { steps: 0, message: `${error.message}. ${error.advice}`, failure: undefined, divergence: undefined };
-      return { ...summary([{ name: trace.name, verdict: 'incomplete', ...outcome }]), actions: new Map(), seconds: 0 };
+      return incomplete(trace, `${error.message}. ${error.advice}`);
     }
   }
 
@@ -115,6 +118,11 @@ export class LiveReplayer {
     );
     return { model, replayer: new Replayer(program, startedBinding(binding, model)), hasKey: () => hasKey };
   }
+}
+
+function incomplete({ name }: NamedTrace, message: string): ReplayResult {
+  const outcome = { steps: 0, message, failure: undefined, divergence: undefined };
+  return { ...summary([{ name, verdict: 'incomplete', ...outcome }]), actions: new Map(), seconds: 0 };
 }
 
 interface Started {

@@ -7,7 +7,9 @@ import { getOrCompute, once } from '../../support/index.ts';
 import type { OpenTrace, PlainTrace, RecordedTrace } from '../../traces/index.ts';
 import { isLive, type LiveBinding } from '../adapters/binding.ts';
 import { labelsFor } from '../adapters/model.ts';
+import { IN_A_RACE } from '../adapters/race-report.ts';
 import { Steps } from '../adapters/steps.ts';
+import { isAboutAllPaths } from '../adapters/stuck.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { Values } from '../adapters/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
@@ -128,7 +130,10 @@ export class Session {
     const own = decodedFor(listed(), file);
     if (own.length === 0 && hasVariables(configs.base, file.trace) && hasLargeInteger(file.trace)) return this.runLarge(listed(), file);
     const binding = listed()[0]?.about.selected.binding;
-    if (binding !== undefined && isLive(binding) && binding.live.replay === 'recorded') {
+    // The recorded steps alone do not reproduce these findings.
+    const finding = own[0]?.trace.description ?? '';
+    const needsSearch = finding.startsWith(IN_A_RACE) || isAboutAllPaths(finding);
+    if (binding !== undefined && isLive(binding) && binding.live.replay === 'recorded' && !needsSearch) {
       if (own.length === 0) throw unreadable(listed(), file, undefined);
       return this.runRecorded(binding, own, file);
     }

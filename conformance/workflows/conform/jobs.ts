@@ -127,7 +127,8 @@ function writePaths(cwd: string, file: string, outcomes: Outcomes, observer: Obs
   const divergent = outcomes.filter((outcome) => outcome?.reports[0]?.divergence !== undefined);
   const chosen = divergent.length > 0 ? divergent : outcomes;
   const paths = chosen.flatMap((outcome) => outcome?.paths ?? []);
-  if (chosen.some((outcome) => outcome?.paths === undefined)) observer.warn(`${file} was not written, because the check is incomplete`);
+  const why = divergent.length > 0 ? 'only Lockstep can replay a race' : 'the check is incomplete';
+  if (chosen.some((outcome) => outcome?.paths === undefined)) observer.warn(`${file} was not written, because ${why}`);
   else if (paths.length === 0) observer.warn(`${file} was not written, because no action of the code shows the difference`);
   else {
     writeWhole(cwd, file, pathsFile(paths));

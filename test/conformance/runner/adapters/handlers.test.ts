@@ -17,6 +17,10 @@ Next == Admin \\/ \\E n \\in 1..2 : SetVolume(n)`,
   ),
   ...module('Turn', "VARIABLE x\nInit == x = 0\nSet(v) == x' = v\nTurn == Set(1 - x)\nNext == Turn"),
   ...module('Alias', "VARIABLE x\nInit == x = 0\nSet(v) == x # v /\\ x' = v\nOn == Set(1)\nOff == Set(0)\nNext == On \\/ Off"),
+  ...module(
+    'Knob',
+    "VARIABLE x\nInit == x = 0\nSet(v) == x' = v % 3\nUp == Set(x + 1)\nMute == Set(0 * x)\nStep == Up \\/ Mute\nNext == Step",
+  ),
   ...module('Guarded', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 1\nNext == x < 3 /\\ Add"),
 });
 
@@ -124,4 +128,21 @@ test('async handlers are checked for races by default', async () => {
   }
   const { divergence } = await check(folder, { ...number, spec: counter.spec, handlers: { Add, Reset: (s) => set(s, s.x % 3) } });
   expect(divergence).toMatchObject({ step: 'Add and Add #2 in one tick', differences: [{ spec: '3', code: '4' }] });
+});
+
+test('an `act` may leave out an alternative that it does not know, but a wrong one fails even if another action has the same result', async () => {
+  const knob = { ...number, spec: 'Knob.tla' };
+  expect((await check(folder, { ...knob, act: (s) => set(s, (s.x + 1) % 3) })).claim).toMatch(/^TESTED .* never took Mute/);
+  const { divergence } = await check(folder, { ...knob, act: (s, { type }) => set(s, type === 'Mute' ? 9 : (s.x + 1) % 3) });
+  expect(divergence?.step).toBe('Mute');
+});
+
+test('async handlers get no proof if `copy` prevents races', async () => {
+  const { claim } = await check(folder, {
+    ...number,
+    spec: 'Turn.tla',
+    copy: (s) => ({ ...s }),
+    handlers: { Turn: async (s) => set(s, 1 - s.x) },
+  });
+  expect(claim).toMatch(/^TESTED .* never overlapped/);
 });

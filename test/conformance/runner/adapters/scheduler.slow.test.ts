@@ -9,6 +9,7 @@ folder.write({
   ...module('Sum', "VARIABLE x\nInit == x = 0\nOne == x' = (x + 1) % 4\nTwo == x' = (x + 2) % 4\nNext == One \\/ Two"),
   ...module('Flip', "VARIABLE x\nInit == x = 0\nFlip == x' = 1 - x\nNext == Flip"),
   ...module('Lease', "VARIABLE x\nInit == x = 0\nGrant == x = 0 /\\ x' = 1\nTick == x' = 0\nNext == Grant \\/ Tick"),
+  ...module('Fill', "VARIABLE x\nInit == x = 0\nFill == x = 0 /\\ x' = 1\nNext == Fill"),
   ...module('Many', "VARIABLE x\nInit == x = 0\nSet(n) == x' = n\nNext == \\E n \\in 0..24 : Set(n)"),
   ...module(
     'Ticket',
@@ -244,7 +245,7 @@ test('a lease that needs a punctual timer fails with lateTimers or a stall, and 
         Tick: (_s, _, world) => world[move](1000),
       },
     });
-  expect((await lease(0, 'advance')).claim).toMatch(/^TESTED .* Not tried: late timers/);
+  expect((await lease(0, 'advance')).claim).toMatch(/^TESTED .* Not tried: other calls while the time moves in Tick; late timers/);
   expect((await lease(49, 'advance', 50)).divergence?.step).toBe('Tick, with a timer 50 ms late');
   expect((await lease(50, 'advance', 50)).verdict).toBe('identical');
   expect([(await lease(899, 'stall')).verdict, (await lease(900, 'stall')).verdict]).toEqual(['divergent', 'identical']);
@@ -259,4 +260,65 @@ test('the verdict says if the budget has left out races, and a limit on states r
   const { result } = await check(folder, many, { mode: 'exhaustive', maxStates: 1000 });
   expect(result.live?.races).toEqual({ states: 25, transitions: 25 * (25 + 25 * 25) });
   expect(result.live?.notTried).toEqual([]);
+});
+
+test('a callback of a wrapped function is not atomic, and a lock that polls with setImmediate protects it', async () => {
+  const inCallback = (isLocked: boolean) =>
+    flipping((s, { wrap }) => {
+      const db = wrap('db', { connect: (work: () => unknown) => work(), get: () => s.x });
+      let isTaken = false;
+      return async () => {
+        while (isLocked && isTaken) await PAUSES.immediate();
+        isTaken = true;
+        await db.connect(async () => void Object.assign(s, { x: 1 - (await db.get()) }));
+        isTaken = false;
+      };
+    });
+  expect([(await inCallback(false)).verdict, (await inCallback(true)).verdict]).toEqual(['divergent', 'identical']);
+});
+
+test('a step that both calls of a race owe must not be left enabled', async () => {
+  const { divergence } = await check(folder, {
+    spec: 'Fill.tla',
+    relation: 'refines',
+    create: () => ({ x: 0, callers: 0 }),
+    handlers: {
+      async Fill(s, _, world) {
+        world.owes({ type: 'Fill' });
+        world.took();
+        s.callers += 1;
+        await sleep(0);
+        if (s.callers > 1) return;
+        world.took({ type: 'Fill' });
+        s.x = 1;
+      },
+    },
+    read: ({ x }) => ({ x }),
+  });
+  expect(divergence?.message).toContain('in a race, the code owes Fill');
+});
+
+test('`create` and `teardown` may await timers', async () => {
+  let open = 0;
+  const { verdict } = await check<Cell>(folder, {
+    spec: 'Flip.tla',
+    create: () => sleep(5).then(() => ({ x: open++ })),
+    handlers: { Flip: (s) => void Object.assign(s, { x: 1 - s.x }) },
+    read: cell.read,
+    teardown: () => sleep(5).then(() => open--),
+  });
+  expect([verdict, open]).toEqual(['identical', 0]);
+});
+
+test('a pass names a timer that never fired, and a tracked call that was left waiting', async () => {
+  const withTimers = await flipping((s) => {
+    setInterval(() => {}, 1000);
+    setTimeout(() => {}, 60_000);
+    return () => void Object.assign(s, { x: 1 - s.x });
+  });
+  expect(withTimers.claim).toContain('a timer of 60000 ms');
+  const waiting = await flipping(
+    (s, world) => () => world.calls(['a']).start('a', () => new Promise(() => Object.assign(s, { x: 1 - s.x }))),
+  );
+  expect(waiting.claim).toContain('when the waiting calls of Flip return');
 });
