@@ -3,6 +3,7 @@ export { type Action, type Failure, type Fields, isFields, isList, type Json } f
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
 export { LiveModel } from './adapters/model.ts';
+export { isOverEmptySet, possibleLabels } from './adapters/names.ts';
 export { requireFields, toJson } from './adapters/to-json.ts';
 export { Values } from './adapters/values.ts';
 export { fieldName, Witnesses } from './adapters/witnesses.ts';

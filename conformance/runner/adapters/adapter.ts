@@ -1,6 +1,5 @@
 /** The functions and options with which a binding describes a JavaScript system, and the settings of the scheduler that follow from them. */
 import { TlaError } from '../../checker/index.ts';
-import { typedAs } from '../compare/cast.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Action, Fields, Scheduling } from './contract.ts';
 import type { Returns } from './returns.ts';
@@ -42,9 +41,9 @@ type Handler<S, P> = { handle(system: S, parameters: P, world: World): unknown }
 type WithType<A, T> = A extends { readonly type: infer U } ? (T extends U ? A : never) : never;
 
 /** A function for each action. If `A` lists the actions, the compiler checks the names and the parameters. */
-export type Handlers<S, A extends { readonly type: string } = Action> = string extends A['type']
-  ? { readonly [name: string]: Handler<S, Action extends A ? Fields : A> }
-  : { readonly [T in A['type']]: (system: S, parameters: WithType<A, T>, world: World) => unknown };
+export type Handlers<S, A extends { readonly type: string } = Action> = {
+  readonly [T in A['type']]: Handler<S, string extends T ? (Action extends A ? Fields : A) : WithType<A, T>>;
+};
 
 /** Binds a system with one function for each action. Its clock is virtual, and its async calls overlap. */
 export interface HandlerAdapter<S, A extends { readonly type: string }, C> extends Omit<Adapter<S, A, C>, 'act'> {
@@ -70,7 +69,7 @@ export function dispatch(adapter: AnyAdapter, system: unknown, action: Action, w
   const { handlers } = adapter;
   if (handlers === undefined) return adapter.act?.(system, fromJson(action), world);
   requireHandler(adapter, action);
-  return handlers[action.type]?.(system, typedAs(fromJson(action)), world);
+  return handlers[action.type]?.(system, fromJson(action), world);
 }
 
 /** @throws TlaError */

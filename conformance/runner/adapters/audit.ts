@@ -15,8 +15,8 @@ const LENGTHS: readonly number[] = [1, 2, 4, 8, 32];
 const BATCH = 50;
 
 /** Returns a short path on which the system does not behave as recorded, if it finds one. @param isKeyless true to ignore the keys */
-export function* audit(graph: Graph, isKeyless: boolean, onProgress: () => void): Waiting<Route | undefined> {
-  const random = Random.forRun(1, 0);
+export function* audit(graph: Graph, isKeyless: boolean, onProgress: () => void, round: number = 0): Waiting<Route | undefined> {
+  const random = Random.forRun(1, round);
   const others = graph.expanded
     .flatMap(edgesFrom)
     .filter((edge) => edge.to !== undefined && merged(edge.to).via !== edge && isReplayable(edge));

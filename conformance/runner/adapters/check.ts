@@ -122,6 +122,14 @@ function* checked(program: Program, binding: LiveBinding, options: Stage, apart:
       surprise = yield* confirm(live, result.divergence);
       if (surprise !== undefined && apart.length + 1 >= MAX_SEARCHES) throw unconfirmed(result.divergence);
       options = { ...options, isSplit: isPlain };
+    } else if (result.verdict === 'identical' && options.single !== undefined) {
+      // A search of races is too costly to repeat for a surprise that may be harmless, so only the states on its path are compared.
+      for (let round = audits; round < MAX_AUDITS; round++) {
+        const path = yield* audit(live.graph, true, options.onProgress, round);
+        if (path === undefined) break;
+        const judged = yield* checked(program, binding, { ...options, maxMoves: 0 }, [path], MAX_AUDITS);
+        if (judged.result.verdict !== 'identical') return judged;
+      }
     } else if (result.verdict === 'identical') {
       const isSampled = live.variants !== undefined;
       if (!isSampled && driver.watchOutside !== undefined) yield* driver.watchOutside(sampleRoutes(live.graph));

@@ -1,7 +1,7 @@
 /** Runs a JavaScript system in this thread. It waits only if the code starts asynchronous work. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Random, TlaError, usageError } from '../../checker/index.ts';
-import { groupBy, messageOf, truncate } from '../../support/index.ts';
+import { getOrCompute, groupBy, messageOf, truncate } from '../../support/index.ts';
 import type { Waiting } from '../compare/waiting.ts';
 import { type AnyAdapter, dispatch, requireHandler, schedulingOf } from './adapter.ts';
 import { Timer } from './clock.ts';
@@ -49,6 +49,14 @@ interface Instance {
   readonly work: Work;
   /** With `returns`, the last result of a call. */
   result: Json;
+  /** The path that it has taken. Undefined if no race needs the keys along it. */
+  prefix: Prefix | undefined;
+}
+
+/** A node in the tree of all paths. It keeps the key after its last move, which each longer path would otherwise compute again. */
+interface Prefix {
+  key?: string;
+  next?: Map<Action, Prefix>;
 }
 
 interface Attempt extends Tried {
@@ -71,6 +79,7 @@ export class InProcess implements Driver {
   gap: string | undefined;
   isKeyPartial = false;
   private readonly seen: Seen = new Seen();
+  private readonly paths: Prefix = {};
   private isProbed = false;
   private scheduling: Scheduling;
   private readonly waiter: Waiter;
@@ -267,7 +276,7 @@ export class InProcess implements Driver {
     let base: Instance;
     let state: Observation;
     try {
-      base = yield* this.replay(request.node, request.path, request.isPatient);
+      base = yield* this.replay(request.node, request.path, request);
       state = yield* this.observe(base, {}, request.isKeyless);
     } catch (error) {
       return { state: failure(error), next: [] };
@@ -301,7 +310,7 @@ export class InProcess implements Driver {
   private *attempt({ node, path, isKeyless }: Request, base: Instance, action: Action, variants: Action[]): Waiting<Attempt> {
     let scheduler: Scheduler | undefined;
     try {
-      const instance = this.adapter.copy === undefined ? yield* this.replay(node, path) : yield* this.copied(base);
+      const instance = this.adapter.copy === undefined ? yield* this.replay(node, path, { isKeyless }) : yield* this.copied(base);
       scheduler = instance.scheduler;
       const effects = yield* this.step(instance, action);
       const given = choicesOf(action);
@@ -333,7 +342,7 @@ export class InProcess implements Driver {
     throw new TlaError('config', `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`);
   }
 
-  private *replay(node: string | undefined, path: readonly Action[], isPatient: boolean = false): Waiting<Instance> {
+  private *replay(node: string | undefined, path: readonly Action[], { isPatient = false, isKeyless = false } = {}): Waiting<Instance> {
     const scheduler = this.schedulerFor(() => around);
     const around: Surroundings = new Surroundings(node ?? '', scheduler);
     this.worlds.add(around.world);
@@ -343,7 +352,8 @@ export class InProcess implements Driver {
     // The code gets copies, because it may keep and change them.
     const create = (): unknown => this.adapter.create(fromJson(this.setting.constants), around.world);
     const result = toJson(this.adapter.returns?.initial, '`returns.initial`');
-    const instance = { system: yield* this.waiter.perform(work, create, 'create'), around, scheduler, work, result };
+    const prefix = isKeyless || this.scheduling.overlap === undefined ? undefined : this.paths;
+    const instance = { prefix, system: yield* this.waiter.perform(work, create, 'create'), around, scheduler, work, result };
     this.alive.push(instance);
     for (const action of path) yield* this.step(instance, action);
     return instance;
@@ -363,9 +373,18 @@ export class InProcess implements Driver {
       hasCallbacks: () => work.hasTasks || work.clock?.hasStep === true,
       lists: (call) => this.listed(instance)?.some((other) => JSON.stringify(other) === JSON.stringify(call)) ?? true,
       key: () => this.keyOf(instance),
+      finalKey: () => {
+        const { prefix } = instance;
+        if (prefix !== undefined) prefix.key ??= this.keyOf(instance);
+        return prefix?.key ?? '';
+      },
     };
     const own = adapter.handlers === undefined ? 'act' : 'the handler';
     const caller = overlap === undefined || isVirtual ? own : 'A wrapped function';
+    if (instance.prefix !== undefined) {
+      instance.prefix.next ??= new Map();
+      instance.prefix = getOrCompute(instance.prefix.next, action, () => ({}));
+    }
     around.begin(choicesOf(action));
     yield* waiter.perform(work, () => scheduler.begin(action, scheduled), caller);
     while (overlap === undefined && scheduler.awaitsTimer) yield* waiter.perform(work, () => scheduler.fireTimer(), caller);
@@ -399,7 +418,7 @@ export class InProcess implements Driver {
     const { system, around, scheduler, work } = instance;
     const { returns } = adapter;
     // The key comes first, because a replay does not call `read`.
-    const key = isKeyless ? undefined : this.keyOf(instance);
+    const key = isKeyless ? undefined : ((this.isUnprovable ? instance.prefix?.key : undefined) ?? this.keyOf(instance));
     // The variables are not compared while calls overlap, and `read` may need a lock that one of them holds.
     let read = scheduler.isBusy && this.scheduling.isVirtual ? {} : this.looking(instance, () => adapter.read(system));
     if (isPromise(read)) read = yield* this.waiter.resultOf<object>(work, read, 'read');
@@ -430,6 +449,8 @@ export class InProcess implements Driver {
     const pending = isOwn || this.adapter.handlers === undefined ? timers : timers + scheduler.waitingKey();
     if (typeof state === 'string') return digest(state) + pending;
     const { key, gap } = structuralKey(state, this.unwrap, isUnprovable && !isOwn && instance.around.world.node === '');
+    // Naming one function or promise would suggest that a proof is within reach.
+    if (isUnprovable) this.gap ??= gap && 'the key cannot see all of the state';
     this.gap ??= gap && `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
     this.isKeyPartial ||= !isOwn && gap !== undefined;
     return key + pending;

@@ -8,11 +8,11 @@ import { getOrCompute } from '../../support/index.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
 import { atOnce, begun, type Waiting } from '../compare/waiting.ts';
-import { type Action, CHOICES, type Driver, type Failure, type Setting } from './contract.ts';
+import { type Action, BACKGROUND, CHOICES, type Driver, type Failure, type Setting } from './contract.ts';
 import { type Advice, type Edge, Graph, type Local, type Message, merged, type Route, type Wanted } from './graph.ts';
 import { Merger, VARIANTS } from './merge.ts';
 import { MAX_MOVES, MovePlan } from './moves.ts';
-import { callerLabels, type HandlerNames, handlerLabels, isEmpty } from './names.ts';
+import { callerLabels, type HandlerNames, handlerLabels, isOverEmptySet } from './names.ts';
 import { groupMessage, IN_A_RACE, lostCallNote } from './race-report.ts';
 import { type Returns, resultTest, resultVariable } from './returns.ts';
 import { distinct, joined, NO_STEPS, type ResultTest, type Run, type State, Steps } from './steps.ts';
@@ -59,8 +59,8 @@ export interface ModelOptions {
   readonly keepsAllKeys?: boolean;
   /** True for random walks, which see only a part of the graph. */
   readonly isWalk?: boolean;
-  /** Lifts the budget of the search for races, because another limit ends it. */
-  readonly triesAllRaces?: boolean;
+  /** Replaces the budget of the search for races. It is infinite if another limit ends that search. */
+  readonly maxMoves?: number | undefined;
 }
 
 /** A state of the whole system. */
@@ -140,7 +140,7 @@ export class LiveModel implements Running<number, Edge> {
     this.variables = new Variables(model, this.values, network, returns && resultVariable(returns));
     this.hasResult = returns && resultTest(returns, this.variables.result, this.values);
     this.labels = labelsFor(program, description);
-    this.plan = new MovePlan(handlers === undefined || options.triesAllRaces ? Infinity : MAX_MOVES, options.isWalk === true);
+    this.plan = new MovePlan(handlers === undefined ? Infinity : (options.maxMoves ?? MAX_MOVES), options.isWalk === true);
     // The search for an explanation must not count towards the coverage of guards.
     this.steps = new Steps(
       program.guardCounts === undefined ? program : compileProgram(model, plainLayout(model.module)),
@@ -155,7 +155,7 @@ export class LiveModel implements Running<number, Edge> {
       advice,
     });
     this.constants = this.values.constants();
-    const offered = this.steps.all.filter(({ instances }) => !handlers || !instances.every((i) => isEmpty(program.instances[i])));
+    const offered = this.steps.all.filter(({ instances }) => !handlers || !instances.every((i) => isOverEmptySet(program.instances[i])));
     const actions = offered.map((step) => step.action);
     const { nodes } = this.variables;
     const ofNode = nodes.map((node) => actions.filter((action) => node === undefined || String(Object.values(action)[1]) === node));
@@ -408,6 +408,8 @@ export class LiveModel implements Running<number, Edge> {
     if (run.steps.length === 0) return;
     if (steps !== undefined && results > 1) this.wildcards.add('a reported step may have any result that fits the reported values');
     for (const one of steps ?? calls?.map((call) => call.action) ?? [action]) {
+      // Work in the background may take only a step that has no handler.
+      if (one.type === BACKGROUND && this.description.handlers?.isListed === false) continue;
       if (!this.steps.defines(one.type)) this.wildcards.add(`${one.type} may take any step`);
       for (const name of this.steps.omitted(one)) this.wildcards.add(`${one.type} may have any ${name}`);
     }

@@ -25,14 +25,14 @@ export function callerLabels({ instances }: Program): readonly ActionLabel[] {
 export function handlerLabels(program: Program, handlers: HandlerNames): readonly ActionLabel[] {
   const { instances, model } = program;
   const { title, names, isListed, hasOtherModels } = handlers;
-  const candidates = candidatesOf(instances);
+  const candidates = possibleLabels(instances);
   const chosen = candidates.map((labels) => labels.find(({ name }) => names.includes(name)));
   const labels = instances.map((instance, i) => chosen[i] ?? candidates[i]?.at(-1) ?? instance);
   if (isListed) return labels;
   const used = new Set(chosen.map((label) => label?.name));
-  const missing = new Set(labels.flatMap(({ name }, i) => (chosen[i] === undefined && !isEmpty(instances[i]) ? [name] : [])));
+  const missing = new Set(labels.flatMap(({ name }, i) => (chosen[i] === undefined && !isOverEmptySet(instances[i]) ? [name] : [])));
   const isElsewhere = (name: string): boolean => hasOtherModels && missing.size === 0 && !calls(instances, name);
-  const unused = names.filter((name) => !used.has(name) && !isElsewhere(name) && !calls(instances.filter(isEmpty), name));
+  const unused = names.filter((name) => !used.has(name) && !isElsewhere(name) && !calls(instances.filter(isOverEmptySet), name));
   const whyUnused = (name: string): string => {
     const outer = labels.find((_, i) => candidates[i]?.some((label) => label.name === name) || instances[i]?.name === name);
     if (outer !== undefined) return `it is a part of the action ${outer.name}`;
@@ -49,8 +49,8 @@ export function handlerLabels(program: Program, handlers: HandlerNames): readonl
   return labels;
 }
 
-/** The names that each instance may have, outermost first. A helper is none if it would give two different steps the same label. */
-function candidatesOf(instances: readonly ActionInstance[]): readonly (readonly ActionLabel[])[] {
+/** The names that each instance may have, outermost first. A helper's name is left out if it would give two different steps the same label. */
+export function possibleLabels(instances: readonly ActionInstance[]): readonly (readonly ActionLabel[])[] {
   const keyOf = (label: ActionLabel | undefined): string => `${label?.name} ${label?.parameters.map(({ value }) => value)}`;
   const callerOf = new Map<string, string | undefined>();
   const shared = new Set<string>();
@@ -64,13 +64,13 @@ function candidatesOf(instances: readonly ActionInstance[]): readonly (readonly 
   }
   return instances.map((instance) => {
     const { helper, callers = [] } = instance;
-    if (callers.length === 0 || isEmpty(instance)) return [...callers, helper ?? instance];
+    if (callers.length === 0 || isOverEmptySet(instance)) return [...callers, helper ?? instance];
     return helper === undefined || shared.has(helper.name) ? callers : [...callers, helper];
   });
 }
 
 /** True for an action under an \E over an empty set. It has no parameters, and no step. */
-export function isEmpty(instance: ActionInstance | undefined): boolean {
+export function isOverEmptySet(instance: ActionInstance | undefined): boolean {
   return instance?.root !== instance?.x;
 }
 

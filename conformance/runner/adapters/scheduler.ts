@@ -79,6 +79,8 @@ export interface Scheduled {
   /** True if the binding would try this action now. */
   lists(action: Action): boolean;
   key(): string;
+  /** The key at the end of the move. */
+  finalKey(): string;
 }
 
 /** With real clocks, no call starts while this many timers are pending, or they could pile up without bound. */
@@ -370,7 +372,7 @@ export class Scheduler {
       return { owed: tasks.owed(), ...effects, calls: this.group.isReported ? [] : tasks.calls(), ...this.closeGroup() };
     }
     const fresh = this.pending().filter((one) => one.madeIn === undefined);
-    const now = fresh.length === 0 ? '' : system.key();
+    const now = fresh.length === 0 ? '' : system.finalKey();
     for (const one of fresh) one.madeIn = now;
     return effects;
   }

@@ -39,7 +39,7 @@ export function uncalledActions(program: Program, live: LiveModel): readonly str
 }
 
 function hiddenInstances({ instances }: Program): readonly ActionInstance[] {
-  return instances.filter(({ helper, callers }) => helper !== undefined && callers !== undefined);
+  return instances.filter(({ helper, callers }) => helper !== undefined && callers?.[0] !== undefined);
 }
 
 /**

@@ -114,7 +114,7 @@ export class LiveReplayer {
     const model = new LiveModel(
       program,
       { ...binding.live, driver },
-      { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged, triesAllRaces: true },
+      { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged, maxMoves: Infinity },
     );
     return { model, replayer: new Replayer(program, startedBinding(binding, model)), hasKey: () => hasKey };
   }

@@ -141,7 +141,7 @@ export class ModelRun {
           detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
           keepsAllKeys: task.mode !== 'exhaustive',
           isWalk: task.mode !== 'exhaustive',
-          triesAllRaces: task.mode !== 'exhaustive' || task.maxStates !== undefined,
+          maxMoves: task.mode !== 'exhaustive' || task.maxStates !== undefined ? Infinity : undefined,
           search: (started) => this.search(program, started),
           stopped: (why) => stoppedResult(why, this.last),
           onProgress: () => this.last && onProgress(this.last),

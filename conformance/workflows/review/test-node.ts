@@ -172,7 +172,7 @@ class ModelTest {
       detectsGrowth: false,
       keepsAllKeys: true,
       isWalk: true,
-      triesAllRaces: true,
+      maxMoves: Infinity,
       exportAs: undefined,
       stopped: stoppedResult,
       onProgress,

@@ -2,18 +2,13 @@
  * Chooses the definitions that get a handler. A binding may handle any definition on the way from Next to a step. This takes the outermost
  * one that is not a mere list of other actions, because that is the operation that a caller of the code knows.
  */
-import type { ActionInstance, ActionLabel, Program, X } from '../../checker/index.ts';
-import { groupBy } from '../../support/index.ts';
+import type { ActionInstance, Program, X } from '../../checker/index.ts';
+import { isOverEmptySet, possibleLabels } from '../../runner/index.ts';
 import { alternatives, callee } from './choices.ts';
 
 /** The action instances, with the names and parameters that their handlers get. */
 export function handledInstances({ instances, model }: Program): readonly ActionInstance[] {
-  const helpers = unambiguousHelpers(instances);
-  const paths = instances.map((instance): readonly ActionLabel[] => {
-    const { helper, callers = [] } = instance;
-    if (callers.length === 0 || isEmpty(instance)) return [...callers, helper ?? instance];
-    return helper !== undefined && helpers.has(helper.name) ? [...callers, helper] : callers;
-  });
+  const paths = possibleLabels(instances);
   const groups = groupsIn(model.next?.x);
   // A definition with an unnamed part needs a handler, which then gets its other parts too.
   for (const path of paths) groups.delete(path.at(-1)?.name ?? '');
@@ -21,23 +16,8 @@ export function handledInstances({ instances, model }: Program): readonly Action
     const { name, parameters } = paths[i]?.find((label) => !groups.has(label.name)) ?? instance;
     return { ...instance, name, parameters };
   });
-  const withSteps = new Set(named.filter((instance) => !isEmpty(instance)).map(({ name }) => name));
-  return named.filter((instance) => !isEmpty(instance) || !withSteps.has(instance.name));
-}
-
-/** True for an action under an \E over an empty set, whose parameters are unknown. */
-const isEmpty = ({ root, x }: ActionInstance): boolean => root !== x;
-
-/** The helpers whose constant arguments identify their caller. The runner accepts a handler for no other helper. */
-function unambiguousHelpers(instances: readonly ActionInstance[]): ReadonlySet<string | undefined> {
-  const values = (label: ActionLabel | undefined): string => `${label?.parameters.map(({ value }) => value)}`;
-  const uses = instances.map(({ helper, callers }) => ({ helper, caller: callers?.at(-1) }));
-  const unambiguous = [...groupBy(uses, ({ helper }) => helper?.name)].filter(([, own]) =>
-    [...groupBy(own, ({ helper }) => values(helper)).values()].every((same) =>
-      same.every(({ caller }) => caller?.name === own[0].caller?.name && values(caller) === values(same[0].caller)),
-    ),
-  );
-  return new Set(unambiguous.map(([name]) => name));
+  const withSteps = new Set(named.filter((instance) => !isOverEmptySet(instance)).map(({ name }) => name));
+  return named.filter((instance) => !isOverEmptySet(instance) || !withSteps.has(instance.name));
 }
 
 /** The definitions below `next` that list alternatives. This reads the text, so that the size of a constant set cannot change a name. */

@@ -322,3 +322,16 @@ test('a pass names a timer that never fired, and a tracked call that was left wa
   );
   expect(waiting.claim).toContain('when the waiting calls of Flip return');
 });
+
+test('a race that only damages a variable of a closure is found through a later call', async () => {
+  const { divergence } = await flipping((s) => {
+    let [active, isDamaged] = [0, false];
+    return async () => {
+      if (!isDamaged) s.x = 1 - s.x;
+      isDamaged ||= ++active > 1;
+      await sleep(0);
+      active -= 1;
+    };
+  });
+  expect(divergence).toMatchObject({ path: [expect.stringContaining('in one tick')], step: 'Flip' });
+});

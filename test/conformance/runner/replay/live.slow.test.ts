@@ -187,3 +187,16 @@ describe('a choice that the code never takes', () => {
     await expect(expectReplay(binding, nine, { root })).rejects.toThrow('may start in state 1');
   });
 });
+
+describe.each(['', "replay: 'recorded',"])('the trace of a finding with handlers (%s)', (mode) => {
+  test.each([
+    ['race', 'const n = await s.balance; if (n < 2) s.balance = n + 1;', 20, 'no serial order'],
+    ['hang', 'if (s.balance < 2) s.balance += 1; await new Promise(() => {});', 21, 'only a search can show'],
+  ])('does not pass a replay: %s', async (name, body, code, message) => {
+    const file = `${name}${mode.length}.mjs`;
+    const options = `spec: 'Bank.tla', ${mode} create: () => ({ balance: 0 }), handlers: { async Deposit(s) { ${body} } }, read: (s) => s`;
+    folder.write({ [file]: `import { liveBinding } from ${LIVE};\nexport const bank = liveBinding({ ${options} });` });
+    expect((await folder.run(['conform', file, '--trace-out', `${file}.itf.json`])).code).toBe(20);
+    expect(await folder.run(['replay', file, `${file}.itf.json`])).toMatchObject({ code, out: expect.stringContaining(message) });
+  });
+});
