@@ -13,18 +13,21 @@ const PATHS = { withoutKey: 3000, withKey: 300 } as const;
 /** After leaving the search's own path, each path takes a random number of steps, up to one of these. */
 const LENGTHS: readonly number[] = [1, 2, 4, 8, 32];
 const BATCH = 50;
+/** The attempts to draw an action that is not refused. */
+const DRAWS = 16;
 
 /** Returns a short path on which the system does not behave as recorded, if it finds one. @param isKeyless true to ignore the keys */
 export function* audit(graph: Graph, isKeyless: boolean, onProgress: () => void, round: number = 0): Waiting<Route | undefined> {
+  const isUnprovable = graph.options.driver.isUnprovable === true;
   const random = Random.forRun(1, round);
   const others = graph.expanded
     .flatMap(edgesFrom)
     .filter((edge) => edge.to !== undefined && merged(edge.to).via !== edge && isReplayable(edge));
   // Most edges of a race only reorder its moves, so they do not count.
-  const size = graph.options.driver.isUnprovable ? others.filter(({ to }) => to?.seen.isBusy !== true).length : others.length;
+  const size = isUnprovable ? others.filter(({ to }) => to?.seen.isBusy !== true).length : others.length;
   const count = Math.min(isKeyless || graph.roots[0]?.seen.key === undefined ? PATHS.withoutKey : PATHS.withKey, 50 * size);
   for (let done = 0; done < count; done += BATCH) {
-    const paths = Array.from({ length: BATCH }, () => randomPath(random, others));
+    const paths = Array.from({ length: BATCH }, (_, i) => randomPath(random, others, isUnprovable && i % 2 === 0));
     const found = yield* firstSurprise(graph, paths, isKeyless);
     onProgress();
     if (found !== undefined) {
@@ -43,12 +46,17 @@ function isReplayable({ to }: Edge): boolean {
   return [to, merged(to)].every(({ seen }) => seen.actions?.some((move) => PENDING in move) !== true);
 }
 
-function randomPath(random: Random, starts: readonly Edge[]): Path {
-  let edge = random.pick(starts);
+/** @param avoidsRefusals true to prefer actions that change the state. In many models, nearly all actions are refused. */
+function randomPath(random: Random, starts: readonly Edge[], avoidsRefusals: boolean): Path {
+  const pick = (edges: readonly Edge[]): Edge | undefined => {
+    const drawn = Array.from({ length: avoidsRefusals ? DRAWS : 1 }, () => random.pick(edges));
+    return drawn.find((one) => one?.to !== undefined && merged(one.to) !== one.from) ?? drawn[0];
+  };
+  let edge = pick(starts);
   const path = edge === undefined ? [] : [...edgesTo(edge.from)];
   for (let left = 1 + random.below(random.pick(LENGTHS) ?? 1); edge?.to !== undefined && isReplayable(edge) && left >= 0; left--) {
     path.push(edge);
-    edge = random.pick(edgesFrom(merged(edge.to)));
+    edge = pick(edgesFrom(merged(edge.to)));
   }
   return path;
 }

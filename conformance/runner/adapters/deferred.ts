@@ -39,6 +39,8 @@ const PATIENT_MS = 200;
 export class Work {
   /** Set when it creates or settles a promise, or creates another task for the event loop. */
   hasTasks = false;
+  /** How often `hasTasks` has been set. */
+  taskCount = 0;
   /** Set if it has rejected a promise or thrown an error that nothing handles. */
   failure: { readonly error: unknown } | undefined;
   /** The resources that may still call back, by their async ids. */
@@ -112,7 +114,9 @@ export class Tracker {
   /** Work belongs to the system that runs now, because it may share a queue with a system of an earlier replay. */
   private noticed(): Work | undefined {
     const work = this.current.getStore() && this.running;
-    if (work !== undefined) work.hasTasks = true;
+    if (work === undefined) return undefined;
+    work.hasTasks = true;
+    work.taskCount += 1;
     return work;
   }
 

@@ -98,7 +98,8 @@ export class InProcess implements Driver {
     this.scheduling = schedulingOf(adapter, overlap);
     this.waiter = new Waiter(setting.timeout, adapter.handlers !== undefined);
     if (adapter.clock !== undefined) this.gap = VIRTUAL_CLOCK;
-    if (overlap !== undefined) this.gap = `only groups of up to ${overlap} overlapping calls were tried`;
+    if (overlap !== undefined)
+      this.gap = overlap === 1 ? 'only one call ran at a time' : `only groups of up to ${overlap} overlapping calls were tried`;
   }
 
   get pending(): string | undefined {
@@ -295,7 +296,7 @@ export class InProcess implements Driver {
       for (const variant of waiting) {
         const attempt = this.attempt(request, base, variant, waiting);
         const { move, ...tried } = yield* this.withTeardown(attempt, ({ seen }) => isFailure(seen));
-        if (move?.isAsync === false && waiting.length === 1) atomic.add(action);
+        if (move !== undefined && !move.isAsync && waiting.length === 1) atomic.add(action);
         if (move?.isVoid) continue;
         next.push(tried);
         if (isStuck(tried)) return { state, next };
@@ -386,7 +387,9 @@ export class InProcess implements Driver {
       instance.prefix = getOrCompute(instance.prefix.next, action, () => ({}));
     }
     around.begin(choicesOf(action));
+    const { taskCount } = work;
     yield* waiter.perform(work, () => scheduler.begin(action, scheduled), caller);
+    if (work.taskCount > taskCount) scheduler.noteCallbacks();
     while (overlap === undefined && scheduler.awaitsTimer) yield* waiter.perform(work, () => scheduler.fireTimer(), caller);
     const effects = scheduler.finish(around.end(), scheduled);
     if (scheduler.result !== undefined) instance.result = scheduler.result;

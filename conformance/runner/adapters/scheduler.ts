@@ -62,7 +62,7 @@ interface Result {
 export interface Move {
   readonly started: Task[];
   text?: () => string;
-  /** True if its last call has left callbacks, so that a further call in the same tick could make a difference. */
+  /** True if it has left callbacks, so that a further call in the same tick could make a difference. */
   isAsync?: boolean;
   /** The promise of `world.advance`, if the move has called it. */
   advanced?: Promise<void>;
@@ -210,8 +210,7 @@ export class Scheduler {
     task.isPending = true;
     // A context slows down every promise, so it is set only where something reads it.
     const made = settings.overlap === undefined ? system.act(action) : this.context.run({ task }, system.act, action);
-    move.isAsync = move.advanced === undefined && (isPromise(made) || system.hasCallbacks());
-    seen.isAsync ||= move.isAsync;
+    if (isPromise(made) || system.hasCallbacks()) this.noteCallbacks();
     const end = (value: unknown): void => {
       task.isPending = false;
       if (value === UNCHANGED || (made !== undefined && made === move.advanced)) return;
@@ -219,8 +218,15 @@ export class Scheduler {
       else if (value !== undefined) seen.returning.add(action.type);
     };
     if (isPromise(made)) return this.watched(task, Promise.resolve(made).then(end));
-    task.isDetached = settings.isVirtual && move.isAsync && task.tracked === 0;
+    task.isDetached = settings.isVirtual && move.isAsync === true && task.tracked === 0;
     return void end(made);
+  }
+
+  /** Records that the move has left callbacks. Those of `world.advance` do not count, because no call shares their tick. */
+  noteCallbacks(): void {
+    if (this.move.advanced !== undefined) return;
+    this.move.isAsync = true;
+    this.seen.isAsync = true;
   }
 
   /** Makes a call of `world.calls` a part of the current task. */

@@ -39,6 +39,8 @@ export class Waiter {
   *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
     const { tracker, seconds } = this;
     const made = tracker.run(work, code);
+    // Node calls no hook if a promise is resolved with another promise. That shows only in the next microtask.
+    if (!work.hasTasks && work.taskCount > 0) yield Promise.resolve();
     const isIdle = work.clock === undefined || !(work.hasTasks || work.clock.hasStep);
     const result = isPromise(made) || !isIdle ? yield* this.resultOf(work, made, what) : made;
     // Closing often rejects the calls that still wait. That is no finding, so only the callbacks run.

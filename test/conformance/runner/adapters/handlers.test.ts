@@ -146,3 +146,20 @@ test('async handlers get no proof if `copy` prevents races', async () => {
   });
   expect(claim).toMatch(/^TESTED .* never overlapped/);
 });
+
+test.each(['handlers', 'act'])(
+  'with %s, the callbacks of a promise that is resolved with another promise run before `read`',
+  async (form) => {
+    function create() {
+      const s = { x: 0, done: Promise.resolve(), wake: (_: unknown) => {} };
+      const wait = (): unknown => new Promise((wake) => Object.assign(s, { wake })).then(() => void [set(s, 1 - s.x), wait()]);
+      wait();
+      return s;
+    }
+    const Turn = (s: ReturnType<typeof create>) => s.wake(s.done);
+    const own = form === 'act' ? { act: Turn } : { handlers: { Turn }, concurrency: 1 };
+    expect((await check(folder, { spec: 'Turn.tla', create, read: ({ x }) => ({ x }), ...own })).claim).toMatch(
+      /^TESTED .* overlapping calls/,
+    );
+  },
+);
