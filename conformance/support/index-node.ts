@@ -30,7 +30,7 @@ export {
   readText,
   readTextFile,
 } from './read.ts';
-export { nodeGlobal } from './realm-node.ts';
+export { nodeGlobal } from './realm/global-node.ts';
 export { type Read, seenIn, withList } from './seen.ts';
 export { dropShare, foundIn, inOrder, randomShare, readShares, SHARDS, type Shard, type Shares, shareOf, writeShare } from './shards.ts';
 export {

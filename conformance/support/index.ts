@@ -3,7 +3,7 @@
 export { getOrCompute } from '../checker/index.ts';
 export { attempt, groupBy, once, pairUp, uniqueBy } from './collections.ts';
 export { anySeed, DEPTH } from './random.ts';
-export { isAnyError, isAnyMap, isAnyPromise, isAnySet, isPrototypeFor } from './realm.ts';
+export { isAnyError, isAnyMap, isAnyPromise, isAnySet, isPrototypeFor } from './realm/built-ins.ts';
 export { stopwatch } from './stopwatch.ts';
 export { decodeText, GZIP, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
 export {

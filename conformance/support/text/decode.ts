@@ -5,7 +5,7 @@
  * An invalid UTF-8 byte becomes a lone surrogate, with a different one for each byte value. Such bytes therefore stay distinct and
  * may appear in comments, and a parser can still reject them elsewhere.
  */
-import { isAnyError } from '../realm.ts';
+import { isAnyError } from '../realm/built-ins.ts';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 

@@ -1,4 +1,4 @@
-import { isAnyError } from '../realm.ts';
+import { isAnyError } from '../realm/built-ins.ts';
 
 /** Returns the message of anything that was thrown. */
 export function messageOf(error: unknown): string {
