@@ -14,7 +14,7 @@
  */
 import type { AsyncLocalStorage } from 'node:async_hooks';
 import { TlaError } from '../../checker/index.ts';
-import { messageOf, truncate } from '../../support/index.ts';
+import { grouped, messageOf, truncate } from '../../support/index.ts';
 import { isNotWritten } from '../compare/binding.ts';
 import { Clock, type Timer } from './clock.ts';
 import { type Action, BACKGROUND, type Effects, type Json, type Scheduling } from './contract.ts';
@@ -89,6 +89,8 @@ const MAX_TIMERS = 6;
 const MAX_OVERTAKES = 2;
 /** A call that has not returned after this many timers counts as stuck. */
 const MAX_FIRED = 500;
+/** A loop of wrapped calls that complete at once never yields to the event loop, so no time limit could end it. */
+const MAX_CALLS_IN_MOVE = 10_000;
 
 export class Scheduler {
   readonly clock: Clock = new Clock();
@@ -102,6 +104,7 @@ export class Scheduler {
   private readonly held: Held[] = [];
   private readonly timers: Map<Timer, Awaited> = new Map();
   private group: { fired: number; overtakes: number; isReported?: true } = { fired: 0, overtakes: 0 };
+  private callsInMove = 0;
   private isTimeRead = false;
   /** Outside of moves, as in `create` and `read`, wrapped calls run at once. */
   private isInMove = false;
@@ -168,6 +171,7 @@ export class Scheduler {
     const { overlap, isVirtual } = this.settings;
     const at = action[PENDING];
     this.isInMove = true;
+    this.callsInMove = 0;
     this.move = { started: [] };
     if (action[PHASE] === 'fire') return this.fireTimer();
     if (typeof at === 'number') return this.complete(at, action[PHASE] === 'return');
@@ -278,6 +282,13 @@ export class Scheduler {
   async intercept(text: () => string, perform: () => unknown): Promise<unknown> {
     const { task, inside } = this.context.getStore() ?? {};
     this.seen.isAsync ||= this.isInMove;
+    if (this.isInMove && ++this.callsInMove > MAX_CALLS_IN_MOVE) {
+      this.failure ??= {
+        error: new Error(`it still calls ${text()} after ${grouped(MAX_CALLS_IN_MOVE)} wrapped calls, so it seems to poll for ever`),
+      };
+      // A loop that retries would catch a rejection.
+      return new Promise(() => {});
+    }
     if (this.settings.overlap === undefined || !this.isInMove || inside?.isRunning) return perform();
     return new Promise((resolve, reject) => {
       const run = async (): Promise<Result> => {

@@ -335,3 +335,10 @@ test('a race that only damages a variable of a closure is found through a later 
   });
   expect(divergence).toMatchObject({ path: [expect.stringContaining('in one tick')], step: 'Flip' });
 });
+
+test('a call that polls a wrapped function for ever fails, and does not hang the check', async () => {
+  const { divergence } = await flipping((_, { wrap }) => async () => {
+    for (const tryLock = wrap('tryLock', () => false); !(await tryLock()); );
+  });
+  expect(divergence?.message).toContain('it still calls tryLock() after 10,000 wrapped calls');
+});
