@@ -90,7 +90,7 @@ test("the manual's async bindings compile, including the snippet about calls tha
   folder.write({
     'call.ts': live.block('// call.ts'),
     'bank.ts': races.block('// bank.ts'),
-    'mutex.ts': `import { liveBinding, type World } from 'lockstep-consensus/live';
+    'mutex.ts': `import { liveBinding } from 'lockstep-consensus/live';
 declare class Mutex { acquire(): Promise<() => void> }
 export const mutex = liveBinding({
   spec: 'Mutex.tla',
