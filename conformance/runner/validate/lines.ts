@@ -28,34 +28,44 @@ interface Format {
   shortcut?(text: string): Fields | undefined;
 }
 
+export function refusal({ name }: LogSource, line: number, why: string): TlaError {
+  return usageError(`${name}:${line}: this line ${why}`);
+}
+
+export function noteTorn({ name, onNote }: LogSource, line: number): void {
+  onNote?.(`${name}:${line}: this line is skipped, because it was cut off, probably by a crash`);
+}
+
+export function refuseCompressed({ name }: LogSource, firstLine: string): void {
+  if (firstLine.startsWith(GZIP)) throw usageError(`${name} is compressed; unpack it, or name it as <(zcat FILE)`);
+}
+
 /** @throws TlaError `usage` for a malformed line */
-export function* objectLines({ name, lines, onNote }: LogSource, format: Format = {}): Generator<ObjectLine, void, void> {
-  const refusal = (at: number, why: string): TlaError => usageError(`${name}:${at}: this line ${why}`);
-  const skip = (at: number): void => onNote?.(`${name}:${at}: this line is skipped, because it was cut off, probably by a crash`);
+export function* objectLines(source: LogSource, format: Format = {}): Generator<ObjectLine, void, void> {
   let line = 0;
   let isFirst = true;
   let torn: number | undefined;
-  for (const text of lines) {
+  for (const text of source.lines) {
     line += 1;
     if (text.trim() === '') continue;
-    if (line === 1 && text.startsWith(GZIP)) throw usageError(`${name} is compressed; unpack it, or name it as <(zcat FILE)`);
+    if (line === 1) refuseCompressed(source, text);
     const data = format.shortcut?.(text) ?? parsed(text);
     if (torn !== undefined) {
       if (data === undefined || format.followsCrash?.(data) !== true)
-        throw refusal(torn, 'is not a JSON object, and it is not the last one');
-      skip(torn);
+        throw refusal(source, torn, 'is not a JSON object, and it is not the last one');
+      noteTorn(source, torn);
       torn = undefined;
     }
     if (data === undefined && isFirst && format.notALog !== undefined) throw format.notALog();
     isFirst = false;
     if (data === undefined && isUnfinished(text)) torn = line;
-    else if (hasInvalidBytes(text)) throw refusal(line, NOT_UTF8);
-    else if (data === undefined) throw refusal(line, 'is not a JSON object');
+    else if (hasInvalidBytes(text)) throw refusal(source, line, NOT_UTF8);
+    else if (data === undefined) throw refusal(source, line, 'is not a JSON object');
     else yield { line, data };
   }
   if (torn === undefined) return;
-  if (torn < line) throw refusal(torn, 'is not a JSON object; it ends with a newline, so it was not cut off by a crash');
-  skip(torn);
+  if (torn < line) throw refusal(source, torn, 'is not a JSON object; it ends with a newline, so it was not cut off by a crash');
+  noteTorn(source, torn);
 }
 
 export function parsed(text: string): Fields | undefined {
@@ -67,14 +77,19 @@ export function parsed(text: string): Fields | undefined {
 function isUnfinished(text: string): boolean {
   const start = text.trimStart();
   if (!start.startsWith('{')) return start.replaceAll('\0', '') === '';
+  return endOfObject(start, 0) === undefined;
+}
+
+/** Returns the position after the brace that closes the brace at `start`. Braces in JSON strings do not count. */
+export function endOfObject(text: string, start: number): number | undefined {
   let depth = 0;
   let isInString = false;
-  for (let at = 0; at < start.length; at++) {
-    const c = start[at];
+  for (let at = start; at < text.length; at++) {
+    const c = text[at];
     if (c === '"') isInString = !isInString;
     else if (isInString) at += c === '\\' ? 1 : 0;
     else if (c === '{') depth += 1;
-    else if (c === '}' && --depth === 0) return false;
+    else if (c === '}' && --depth === 0) return at + 1;
   }
-  return true;
+  return undefined;
 }
