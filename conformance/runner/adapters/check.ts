@@ -16,7 +16,7 @@ import { LiveModel, type ModelOptions } from './model.ts';
 import { MAX_MOVES } from './moves.ts';
 import { sampleRoutes } from './outside.ts';
 import { firstStuck, firstWaiting, MAY_WAIT, NEVER_RETURNS, waitingTypes } from './stuck.ts';
-import { isChoiceOfCode, uncalledActions } from './uncalled.ts';
+import { isChoiceOfCode, type LeftOut, leftOutActions, uncalledActions } from './uncalled.ts';
 
 export interface LiveCheck extends Omit<ModelOptions, 'apart'> {
   /** Runs the exhaustive search or the walks. @param isSecond true for the search of races that follows the search of single calls */
@@ -84,18 +84,27 @@ function* inStages(program: Program, binding: LiveBinding, options: LiveCheck): 
  */
 function* withKnownNames(program: Program, binding: LiveBinding, options: LiveCheck): Waiting<Searched> {
   const first = yield* checked(program, binding, options, [], 0);
+  const leftOut = first.result.verdict === 'identical' ? leftOutActions(program, first.live) : undefined;
+  if (leftOut !== undefined) return withLeftOut(first, leftOut);
   const uncalled = first.result.live === undefined ? [] : uncalledActions(program, first.live);
   if (uncalled.length === 0) return first;
   const second = yield* checked(program, { ...binding, live: { ...binding.live, namesCallers: true } }, options, [], 0);
   const { result } = second;
   // The names are not to blame if the code gets no further with them.
   if (first.result.divergence && result.divergence && result.transitions <= first.result.transitions) return first;
-  if (first.result.verdict === 'identical' && isChoiceOfCode(program, uncalled, first.live, second.live)) {
-    const unproved = [...reasonsOf(first.live), `the code never took ${uncalled.join(', ')}`].join(', and ');
-    return { ...first, result: { ...first.result, complete: false, unproved } };
-  }
+  if (first.result.verdict === 'identical' && isChoiceOfCode(program, uncalled, first.live, second.live))
+    return withLeftOut(first, { actions: uncalled, ignoredHelper: undefined });
   const note = `the code never took ${uncalled.join(', ')} under a helper's name, so it got the names of the helper's callers`;
   return result.live === undefined ? second : { ...second, result: { ...result, live: { ...result.live, notes: [note] } } };
+}
+
+/** Code may leave out an alternative, which only ends the proof. But code that ignores a name has not been checked for it at all. */
+function withLeftOut(searched: Searched, { actions, ignoredHelper }: LeftOut): Searched {
+  const never = `the code never took ${actions.join(', ')}`;
+  const result = { ...searched.result, complete: false, unproved: [...reasonsOf(searched.live), never].join(', and ') };
+  if (ignoredHelper === undefined) return { ...searched, result };
+  const message = `${never}, because it does nothing for the name of their helper ${ignoredHelper}. Use \`handlers\`, or list these actions by their own names`;
+  return { ...searched, result: { ...result, verdict: 'incomplete', message } };
 }
 
 /** The check ends as incomplete if its differences are still false after this many searches. */
@@ -152,11 +161,18 @@ function* checked(program: Program, binding: LiveBinding, options: Stage, apart:
 }
 
 /** The reason why a search without a difference is no pass, if there is one. */
-function shortfallOf({ graph, description: { hasRaces, handlers }, steps }: LiveModel): string | undefined {
-  const isRace = ({ type, calls = [], to }: Edge): boolean => type === BACKGROUND || calls.length > 1 || to?.seen.isBusy === true;
-  if (hasRaces && !graph.expanded.some(({ own }) => own?.some(isRace))) return 'no race was tried, because the code never awaits anything';
+function shortfallOf({ graph, description: { hasRaces, handlers }, steps, excused }: LiveModel): string | undefined {
+  const hasTried = (isRace: (edge: Edge) => boolean): boolean => graph.expanded.some(({ own }) => own?.some(isRace));
+  if (hasRaces && !hasTried(({ type, to }) => type === BACKGROUND || to?.seen.isBusy === true)) {
+    if (excused.size > 0) return `${excusedText(excused)}. If the binding holds it back on purpose, return \`world.skip()\``;
+    if (!hasTried(({ calls = [] }) => calls.length > 1)) return 'no race was tried, because the code never awaits anything';
+  }
   const unused = handlers?.isListed && !handlers.hasOtherModels ? handlers.names.filter((name) => !steps.offered.has(name)) : [];
   return unused.length === 0 ? undefined : `these handlers were never called: ${unused.join(', ')}`;
+}
+
+function excusedText(actions: ReadonlySet<string>): string {
+  return `a call of ${[...actions].join(', ')} has no effect if it starts in the same tick as another call, so it may be lost`;
 }
 
 /** Marks the first action after which a call never returns as failed. @returns false if there is none */
@@ -201,7 +217,7 @@ const NO_KEY = 'the binding has no `key`, so states with equal variables were tr
 const KEY_IS_WRONG = 'two states with the same key behaved differently, so the key does not identify the whole state';
 
 /** The reasons why a search is no proof. */
-function reasonsOf({ graph, description, variants, merger, variables, uncompared }: LiveModel): readonly string[] {
+function reasonsOf({ graph, description, variants, merger, variables, uncompared, excused }: LiveModel): readonly string[] {
   const { driver, apart } = graph.options;
   const isSampled = description.variants !== undefined || merger.hasDropped;
   const sampled = isSampled
@@ -210,6 +226,7 @@ function reasonsOf({ graph, description, variants, merger, variables, uncompared
   const reasons = [
     driver.pending,
     uncompared,
+    excused.size > 0 ? excusedText(excused) : undefined,
     description.handlers && driver.isAsync && !description.races && !description.hasRaces ? 'its async calls never overlapped' : undefined,
     sampled ?? (apart.length > 0 ? KEY_IS_WRONG : undefined),
     variables.hasKeys ? driver.gap : NO_KEY,

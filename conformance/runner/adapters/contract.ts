@@ -35,6 +35,8 @@ export interface Call {
   readonly isReported?: boolean;
   /** True if the binding held the call back, so that it need not take its step. */
   readonly isSkipped?: boolean;
+  /** Like `isSkipped`, but only the scheduler's guess. */
+  readonly seemsSkipped?: boolean;
   /** With `returns`, the value that the variable must have after the call. If `keepsResult` is set, it must keep its value instead. */
   readonly result?: Json | undefined;
   readonly keepsResult?: boolean;

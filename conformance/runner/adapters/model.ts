@@ -114,6 +114,8 @@ export class LiveModel implements Running<number, Edge> {
   readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
   /** Describes the first field of an action that was not compared with the specification. */
   uncompared: string | undefined;
+  /** The actions with a call that fits the specification only because it `seemsSkipped`. */
+  readonly excused: Set<string> = new Set();
   /** The actions and parameters that were allowed to match anything. */
   private readonly wildcards: Set<string> = new Set();
   readonly merger: Merger;
@@ -367,6 +369,7 @@ export class LiveModel implements Running<number, Edge> {
     if (isOwn && fits(stay)) return this.arrive(from, edge, to, sent, stay);
     const allowed = this.runsFrom(from, edge, this.hasResult);
     const fitting = allowed.filter(fits);
+    if (fitting.length > 0) this.noteExcuses(from, edge, fits);
     if (fitting.length > 1 && (from.open !== undefined || (edge.calls?.length ?? 0) > 1)) return this.leaveOpen(from, edge, to, fitting);
     const run = this.only(fitting, edge);
     if (run !== undefined) {
@@ -382,6 +385,13 @@ export class LiveModel implements Running<number, Edge> {
     const move = this.arrive(from, edge, to, sent, { steps, state });
     // A wrong result may change nothing, but must not pass as a refusal.
     return { ...move, to: move.to ?? (edge.calls && this.idOf(from)), allowed };
+  }
+
+  private noteExcuses(from: Global, edge: Edge, fits: (run: Run) => boolean): void {
+    const doubtful = edge.calls?.find(({ seemsSkipped, action }) => seemsSkipped && !this.excused.has(action.type));
+    if (doubtful === undefined) return;
+    const calls = edge.calls?.map((call) => ({ ...call, seemsSkipped: false }));
+    if (!this.runsFrom(from, { ...edge, calls }, this.hasResult).some(fits)) this.excused.add(doubtful.action.type);
   }
 
   /** Keeps all explanations of a race; see `Global.open`. */

@@ -189,7 +189,7 @@ export class Scheduler {
 
   /**
    * Released bindings, which have real clocks, hold a call back without `world.skip`. Such a call changes nothing when it starts, and
-   * returns at once or before the first call.
+   * returns at once or before the first call. A lost call looks the same, so a verdict that rests on this guess says so.
    */
   private startSecond(action: Action, system: Scheduled): Promise<unknown> | undefined {
     if (this.settings.isVirtual) return this.start(action, system);
@@ -200,7 +200,7 @@ export class Scheduler {
     const task = this.currentTask();
     if (system.key() !== before) return ended;
     const excuseIfOver = (): void => {
-      task.isSkipped ||= !task.isRunning;
+      task.seemsSkipped ||= !task.isRunning;
     };
     queueMicrotask(excuseIfOver);
     return ended?.then(() => this.move === move && first.isRunning && excuseIfOver());

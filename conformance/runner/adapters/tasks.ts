@@ -17,6 +17,8 @@ export class Task {
   isDetached = false;
   /** True if the binding held it back while another call was in progress. */
   isSkipped = false;
+  /** True if it looks as if it was held back, although the binding has not said so. */
+  seemsSkipped = false;
   /** With `returns`, its result. It stays undefined for `UNCHANGED`. */
   result: Json | undefined;
   /** The steps that it has reported with `world.took` and `world.owes`. */
@@ -56,9 +58,20 @@ export class Task {
 
   /** @param isActive true if its code may still run, so that its local variables matter */
   key(isActive: boolean): unknown {
-    const { action, isRunning, isDetached, isSkipped, result, steps, owed } = this;
+    const { action, isRunning, isDetached, isSkipped, seemsSkipped, result, steps, owed } = this;
     const after = this.after.map((task) => this.earlier.indexOf(task));
-    return [action, after, isRunning, isDetached, isSkipped, { result }, steps, owed, isActive && [this.repeats, ...this.trail]];
+    return [
+      action,
+      after,
+      isRunning,
+      isDetached,
+      isSkipped,
+      seemsSkipped,
+      { result },
+      steps,
+      owed,
+      isActive && [this.repeats, ...this.trail],
+    ];
   }
 }
 
@@ -93,13 +106,14 @@ export class Tasks {
     const resumed = this.waiting.filter(({ result }) => result !== undefined);
     for (const task of this.group) {
       let after = task.after.flatMap((earlier) => lastOf.get(earlier) ?? []);
+      const { isSkipped, seemsSkipped } = task;
       const actions = task.steps ?? [task.action];
       for (const [i, action] of actions.entries()) {
         const result = i === actions.length - 1 ? task.result : undefined;
         const keepsResult = result === undefined && resumed.length === 0 && task.steps === undefined;
         lastOf.set(
           task,
-          calls.push({ action, after, isReported: task.steps !== undefined, isSkipped: task.isSkipped, result, keepsResult }) - 1,
+          calls.push({ action, after, isReported: task.steps !== undefined, isSkipped, seemsSkipped, result, keepsResult }) - 1,
         );
         after = [calls.length - 1];
       }

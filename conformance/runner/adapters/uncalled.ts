@@ -6,25 +6,54 @@ import type { LiveModel } from './model.ts';
 import { callerLabels } from './names.ts';
 import type { State } from './steps.ts';
 
-/** The actions behind a helper that had to change a compared variable in some state, but did not, and that no change of the code needs as its cause. */
+/** The untaken actions that the code may take if it gets their own names. */
 export function uncalledActions(program: Program, live: LiveModel): readonly string[] {
-  const { description, variables, globals } = live;
+  if (!hasHiddenActions(program, live) || choosesNames(live)) return [];
+  const helpers = new Set(program.instances.filter(isHidden).map(({ name }) => name));
+  return untaken(program, live, ({ type }) => helpers.has(type));
+}
+
+/** Actions that the code has not taken, and that other names cannot bring about. */
+export interface LeftOut {
+  readonly actions: readonly string[];
+  /** A helper whose name the code got, and never acted on. */
+  readonly ignoredHelper: string | undefined;
+}
+
+/** Like `uncalledActions`, for a binding that chooses its names. */
+export function leftOutActions(program: Program, live: LiveModel): LeftOut | undefined {
+  if (!hasHiddenActions(program, live) || !choosesNames(live)) return undefined;
+  const hidden = program.instances.filter(isHidden);
+  const helpers = [...new Set(hidden.map(({ name }) => name))];
+  const ignored = helpers.filter((name) => live.steps.offered.has(name) && !actsOn(live, name));
+  // A move of such a binding may take several steps, so its result does not show which actions it has left out.
+  if (ignored.length === 0 && (live.variables.hasNetwork || live.reported.steps)) return undefined;
+  const actions = untaken(program, live, () => true).filter((name) => !live.steps.offered.has(name));
+  const ignoredHelper = hidden.find((one) => ignored.includes(one.name) && actions.includes(callerOf(one)))?.name;
+  return actions.length === 0 ? undefined : { actions, ignoredHelper };
+}
+
+function choosesNames({ graph, variables, reported }: LiveModel): boolean {
+  return graph.roots[0]?.seen.actions !== undefined || variables.hasNetwork || reported.steps;
+}
+
+function hasHiddenActions({ instances }: Program, { description }: LiveModel): boolean {
+  return description.handlers === undefined && !description.namesCallers && instances.some(isHidden);
+}
+
+/** The actions behind a helper that had to change a compared variable in some state, but did not, and that no change of the code needs as its cause. */
+function untaken(program: Program, live: LiveModel, counts: (edge: Edge) => boolean): readonly string[] {
+  const { variables, globals } = live;
   const labels = callerLabels(program);
-  const isHidden = (instance: number): boolean => labels[instance] !== program.instances[instance];
-  if (description.handlers !== undefined || description.namesCallers || variables.hasNetwork || !labels.some((_, i) => isHidden(i)))
-    return [];
-  // A binding that lists its actions has chosen their names.
-  if (live.graph.roots[0]?.seen.actions !== undefined) return [];
-  const compared = (state: State): string => variables.partOf(state, 0).join();
-  const helpers = new Set(hiddenInstances(program).map(({ name }) => name));
+  const compared = (state: State): string => variables.nodes.map((_, node) => variables.partOf(state, node)).join();
   const due = new Set<string>();
   const taken = new Set<string>();
   // Comparing the moves may add states, which the search has not expanded.
   for (const [s, { state }] of [...globals.entries()]) {
     if (!live.isVisited(s)) continue;
-    const moves = [...live.code.actions(s)].filter(({ type }) => helpers.has(type)).map((edge) => live.move(s, edge));
+    const moves = [...live.code.actions(s)].filter(counts).map((edge) => live.move(s, edge));
     const reached = moves.flatMap(({ to, allowed }) => (to === undefined || allowed !== undefined ? [] : [compared(live.at(to).state)]));
-    const successors = successorsOf(program, state).filter(({ instance }) => isHidden(instance));
+    const successors = successorsOf(program, state).filter(({ instance }) => isHidden(program.instances[instance]));
     for (const [instance, own] of groupBy(successors, (successor) => successor.instance)) {
       const { name = '' } = labels[instance] ?? {};
       const changed = own.map(({ values }) => compared(values)).filter((values) => values !== compared(state));
@@ -35,11 +64,24 @@ export function uncalledActions(program: Program, live: LiveModel): readonly str
       if (made.some((values) => !ofOthers.includes(values))) taken.add(name);
     }
   }
-  return live.reported.steps ? [] : [...due].filter((name) => !taken.has(name));
+  return [...due].filter((name) => !taken.has(name));
 }
 
-function hiddenInstances({ instances }: Program): readonly ActionInstance[] {
-  return instances.filter(({ helper, callers }) => helper !== undefined && callers?.[0] !== undefined);
+function isHidden(instance: ActionInstance | undefined): boolean {
+  return instance?.helper !== undefined && instance.callers?.[0] !== undefined;
+}
+
+function callerOf({ callers }: ActionInstance): string {
+  return callers?.at(-1)?.name ?? '';
+}
+
+function outcome(local: Local | undefined): string {
+  return JSON.stringify(local?.seen.variables ?? null);
+}
+
+function actsOn({ graph }: LiveModel, name: string): boolean {
+  const hasEffect = ({ from, to, sent }: Edge): boolean => to !== undefined && (sent.length > 0 || outcome(to) !== outcome(from));
+  return graph.expanded.some((local) => edgesFrom(local).some((edge) => edge.type === name && hasEffect(edge)));
 }
 
 /**
@@ -47,17 +89,14 @@ function hiddenInstances({ instances }: Program): readonly ActionInstance[] {
  * Next does not list them itself, the code acts on the helper's name, and it does the same for all of the callers' names.
  */
 export function isChoiceOfCode(program: Program, uncalled: readonly string[], byHelper: LiveModel, byCaller: LiveModel): boolean {
-  const hidden = hiddenInstances(program);
-  const own = hidden.filter(({ callers }) => uncalled.includes(callers?.at(-1)?.name ?? ''));
-  const outcome = (local: Local | undefined): string => JSON.stringify(local?.seen.variables ?? null);
-  const actsOn = (helper: string): boolean =>
-    byHelper.graph.expanded.flatMap(edgesFrom).some(({ type, from, to }) => type === helper && outcome(to) !== outcome(from));
-  const isCaller = ({ type }: Edge): boolean => hidden.some(({ callers }) => callers?.at(-1)?.name === type);
+  const hidden = program.instances.filter(isHidden);
+  const own = hidden.filter((one) => uncalled.includes(callerOf(one)));
+  const isCaller = ({ type }: Edge): boolean => hidden.some((one) => callerOf(one) === type);
   const tellsApart = (local: Local): boolean =>
     new Set(
       edgesFrom(local)
         .filter(isCaller)
         .map(({ to }) => outcome(to)),
     ).size > 1;
-  return own.every(({ callers = [], name }) => callers.length > 1 && actsOn(name)) && !byCaller.graph.expanded.some(tellsApart);
+  return own.every(({ callers = [], name }) => callers.length > 1 && actsOn(byHelper, name)) && !byCaller.graph.expanded.some(tellsApart);
 }

@@ -163,3 +163,11 @@ test.each(['handlers', 'act'])(
     );
   },
 );
+
+test("a binding that lists a helper's name and ignores it gets no pass", async () => {
+  const listing = (...types: string[]) =>
+    check(folder, { ...FORMS.act(handlers), actions: () => [...types.map((type) => ({ type })), { type: 'SetVolume', n: 2 as never }] });
+  expect(await listing('Settle')).toMatchObject({ verdict: 'incomplete', claim: expect.stringContaining('never took Pause') });
+  expect((await listing('Pause')).claim).toMatch(/Tested.*never took Resume/);
+  expect((await listing('Pause', 'Resume')).claim).toMatch(/^REFINES Proved/);
+});

@@ -115,9 +115,17 @@ test('a call that is dropped in a race fails, unless the handler skips it', asyn
   expect((await flipping((_, world) => world.skip)).verdict).toBe('divergent');
 });
 
-test('a guard in `act` needs no skip, as in released bindings', async () => {
-  const act = (s: { flip(): unknown }) => s.flip();
-  expect((await flipping((s) => guarded(s, () => {}), { handlers: undefined, act, concurrency: 2 })).verdict).toBe('identical');
+test('with `act`, a dropped call is named, and passes as in released bindings only if other races were tried', async () => {
+  const options = { handlers: undefined, act: (s: { flip(): unknown }) => s.flip(), concurrency: 2 };
+  const claim = expect.stringContaining('a call of Flip has no effect');
+  expect(await flipping((s) => guarded(s, () => {}), options)).toMatchObject({ verdict: 'incomplete', claim });
+  expect(await flipping((s, world) => guarded(s, world.skip), options)).toMatchObject({ verdict: 'identical' });
+  const wrapped = await flipping((s, world) => {
+    const disk = world.wrap('disk', { sync() {} });
+    const flip = guarded(s, () => 'held back');
+    return async () => (await flip()) === 'held back' || (await disk.sync());
+  }, options);
+  expect(wrapped).toMatchObject({ verdict: 'identical', claim });
 });
 
 test('a call that hangs fails, although the state is right', async () => {
