@@ -66,7 +66,7 @@ export {
   shownPlace,
   withShownPlace,
 } from './project/spec-files.ts';
-export { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVerdict } from './project/unexpected.ts';
+export { briefText, countsOf, refuseImpossible, uncheckedAfter, verdictOf, wrongCounts, wrongVerdict } from './project/unexpected.ts';
 export { guardAt, returnTaken } from './replay/code-guard-node.ts';
 export { type Generating, generateTraces, RUNS, STEPS, type TraceOrigin } from './replay/generate-node.ts';
 export { ReplayModel } from './replay/model.ts';

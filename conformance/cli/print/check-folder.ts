@@ -105,6 +105,18 @@ function failureLines(row: Row, isDetailed: boolean, colors: Colors): readonly s
   ];
 }
 
+const MAX_UNCHECKED = 3;
+
+/** Names the checks that expected violations cut short. */
+function uncheckedClaim(rows: readonly Row[]): string {
+  const losses = rows.flatMap(({ config, unchecked }) =>
+    unchecked === undefined ? [] : [`${unchecked.join(', ')} in ${oneLine(config)}`],
+  );
+  if (losses.length === 0) return '';
+  const summary = `the other properties of ${counted(losses.length, 'configuration')}, which --json lists`;
+  return ` Not checked in all states, because of an expected violation: ${losses.length > MAX_UNCHECKED ? summary : losses.join('; ')}.`;
+}
+
 /** The last line. */
 function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): string {
   const having = (status: Row['status']): number => rows.filter((row) => row.status === status).length;
@@ -128,7 +140,7 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
   const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
   const start = rows.some((row) => row.problem?.message === INTERRUPTED) ? 'Interrupted: ' : '';
   const audited = auditText(...rows.map(({ audit }) => audit));
-  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest} ${audited}${cachedText(rows, 'configuration')}`;
+  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${uncheckedClaim(rows)}${rest} ${audited}${cachedText(rows, 'configuration')}`;
 }
 
 export function folderDocument(run: FolderRun): object {
@@ -137,6 +149,7 @@ export function folderDocument(run: FolderRun): object {
     ...{ config, spec, status, expected, found, ...counts, seconds: roundSeconds(time), cached: row.cached },
     ...{ message: problem?.message, details: problem?.details, places: problem?.places },
     warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
+    unchecked: row.unchecked,
     ...{ testedElsewhere: row.testedElsewhere, bounds: row.bounds, audit: row.audit, command: row.command, check: row.document },
   }));
   const verdict = folderVerdict(run);

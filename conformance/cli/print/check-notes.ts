@@ -3,7 +3,7 @@ import { formatLoc, type Source, TlaError } from '../../checker/index.ts';
 import type { Answer, Question } from '../../engines/index.ts';
 import { whyAlone } from '../../engines/index-node.ts';
 import { commentsOf, expectationText, type Subject } from '../../runner/index.ts';
-import { refuseImpossible, verdictOf, wrongVerdict } from '../../runner/index-node.ts';
+import { refuseImpossible, uncheckedAfter, verdictOf, wrongVerdict } from '../../runner/index-node.ts';
 
 export interface ExpectedNote {
   /** Null if the comment is wrong. */
@@ -20,9 +20,11 @@ export function expectedNote(config: Source, subject: Subject, answer: Answer): 
     const found = verdictOf(answer);
     if (found === undefined || (found.verdict === 'holds' && (!answer.complete || answer.bound !== undefined))) return undefined;
     const wrong = wrongVerdict(expect.expectation, found);
-    return wrong === undefined
-      ? { met: true, message: `As the configuration expects: ${expectationText(expect.expectation)}` }
-      : { met: false, message: `Not as the configuration expects: ${wrong}` };
+    if (wrong !== undefined) return { met: false, message: `Not as the configuration expects: ${wrong}` };
+    const unchecked = uncheckedAfter(found, subject);
+    const remedy = found.verdict === 'deadlock' ? ' To check the remaining states, add --no-deadlock.' : '';
+    const loss = unchecked === undefined ? '' : `\nNot checked past that point: ${unchecked.join(', ')}.${remedy}`;
+    return { met: true, message: `As the configuration expects: ${expectationText(expect.expectation)}${loss}` };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     return { met: null, message: `Warning: ${error.loc === undefined ? config.path : formatLoc(error.loc)}: ${error.message}` };

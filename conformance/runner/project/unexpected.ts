@@ -46,6 +46,18 @@ export function wrongVerdict(expected: Expectation, found: Expectation): string 
   return `expected "${text(expected)}", but found "${text(found)}"`;
 }
 
+/** The other checks of a model, which a search leaves unfinished when it stops at a violation. Returns undefined if there are none. */
+export function uncheckedAfter({ verdict, property }: Expectation, { wanted, deadlock }: Subject): readonly string[] | undefined {
+  if (verdict === 'holds' || wanted === undefined) return undefined;
+  const { assumptions = [], invariants, properties, postconditions, behaves } = wanted;
+  const inSearch = [...invariants, ...properties, ...(deadlock && behaves && verdict !== 'deadlock' ? ['deadlock'] : [])];
+  // Assumptions are evaluated in order before the search, and postconditions after it.
+  const after = (names: readonly string[]): readonly string[] | undefined =>
+    property !== undefined && names.includes(property) ? names.slice(names.indexOf(property) + 1) : undefined;
+  const left = after(postconditions) ?? [...(after(assumptions) ?? []), ...inSearch, ...postconditions].filter((name) => name !== property);
+  return left.length === 0 ? undefined : [...new Set(left)];
+}
+
 export function countsOf({ generated, distinct, depth, trace }: Answer): Counts {
   const all = { generated, distinct, depth, trace: trace?.itf.states.length };
   return Object.fromEntries(Object.entries(all).filter(([, count]) => count !== undefined));

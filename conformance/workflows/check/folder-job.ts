@@ -17,6 +17,7 @@ import {
   problemsOf,
   type Report,
   refuseImpossible,
+  uncheckedAfter,
   verdictOf,
   wrongCounts,
   wrongVerdict,
@@ -42,6 +43,8 @@ export interface Row {
   /** The reason why the status is not `passed`. */
   readonly problem?: Problem;
   readonly warnings: readonly Warning[];
+  /** The checks that a passing model did not finish, because its search stopped at the expected verdict. */
+  readonly unchecked?: readonly string[] | undefined;
   readonly testedParts?: readonly string[] | undefined;
   /** The parts of properties that this model leaves untested, each with configurations that test it. */
   readonly testedElsewhere?: readonly (Pick<Problem, 'message' | 'places'> & { readonly by: readonly string[] })[];
@@ -110,6 +113,14 @@ export function errorRow(config: string, error: TlaError): Row {
   return { config, status: 'error', counts: {}, seconds: 0, exit: exitCodeOf(errorClass), problem, warnings: [] };
 }
 
+/** The advice for a violation in a model that states no expectation. */
+function adviceFor({ found }: Row): string {
+  const comment = `add the comment \\* expect: ${found}`;
+  return found === 'deadlock'
+    ? `If the system may stop in that state, add CHECK_DEADLOCK FALSE to the configuration. If the model exists to show this deadlock, ${comment}`
+    : `If the model exists to show this violation, and need not check anything else, ${comment}`;
+}
+
 function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Presenter): Row {
   const { subject, command, warnings: before } = task;
   const { expectation, counts: recorded, loc, config } = job.model;
@@ -125,7 +136,8 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
     status: 'passed',
     warnings: [...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)), ...vacuity],
   };
-  if (found !== undefined && wrong === undefined) return { ...row, testedParts: answer.search?.testedParts };
+  if (found !== undefined && wrong === undefined)
+    return { ...row, testedParts: answer.search?.testedParts, unchecked: uncheckedAfter(found, subject) };
   const { report, document } = present(answer, task);
   const cause = problemsOf(report).find(({ isNoted }) => !isNoted)?.problem;
   const failed = { ...row, document, ways: report.exhibits?.().ways ?? [] };
@@ -134,7 +146,7 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
     const violation = found !== undefined && wrongVerdict(expectation, found) !== undefined ? cause : undefined;
     const problem = violation && {
       ...violation,
-      message: job.model.isStated ? wrong : `${wrong}. If that is its purpose, add the comment \\* expect: ${row.found}`,
+      message: job.model.isStated ? wrong : `${wrong}. ${adviceFor(row)}`,
       details: [violation.message, violation.details].join('\n').trim(),
       places: [...violation.places, comment],
     };

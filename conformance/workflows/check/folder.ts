@@ -7,6 +7,7 @@ import { type ConfigModel, modelsBelow } from '../../runner/index-node.ts';
 import { grouped, INTERRUPTED, stopwatch } from '../../support/index.ts';
 import { type Ending, OPTIMIZE_LATER_STILL, type PoolOptions, type PoolWorker, runInPool } from '../../support/index-node.ts';
 import { about, type FolderJob, type Row } from './folder-job.ts';
+import { PAST_DEADLOCK, pastDeadlockJob, withPastDeadlock } from './past-deadlock.ts';
 import type { CheckFlags } from './question.ts';
 
 /** Without a limit, an infinite model would keep the models behind it from ever starting. */
@@ -36,13 +37,15 @@ export interface FolderProgress {
   readonly running: Map<FolderJob, number>;
 }
 
+type FolderWorker = PoolWorker<FolderJob, number, Row>;
+
 /** Adds a row to `progress` for each job. */
 export async function runFolder(jobs: readonly FolderJob[], pool: PoolOptions, flags: CheckFlags, progress: FolderProgress): Promise<void> {
   const { rows, running } = progress;
   const isOutOfMemory = memoryLimit(running, flags.memory);
   setFlagsFromString(OPTIMIZE_LATER_STILL);
-  await runInPool(jobs, pool, async (worker: PoolWorker<FolderJob, number, Row>, job) => {
-    const seconds = flags.timeLimit ?? (job.model.mark === 'slow' ? Number.POSITIVE_INFINITY : DEFAULT_SECONDS);
+  const search = async (worker: FolderWorker, job: FolderJob, defaultSeconds: number): Promise<Row> => {
+    const seconds = flags.timeLimit ?? defaultSeconds;
     const elapsed = stopwatch();
     running.set(job, 0);
     const ending = await worker.run(job, {
@@ -52,8 +55,14 @@ export async function runFolder(jobs: readonly FolderJob[], pool: PoolOptions, f
         return isOutOfMemory(job) ? NO_MEMORY : undefined;
       },
     });
-    rows.push({ ...rowOf(job, ending, running.get(job) ?? 0), seconds: elapsed() });
+    const row = { ...rowOf(job, ending, running.get(job) ?? 0), seconds: elapsed() };
     running.delete(job);
+    return row;
+  };
+  await runInPool(jobs, pool, async (worker: FolderWorker, job) => {
+    const row = await search(worker, job, job.model.mark === 'slow' ? Number.POSITIVE_INFINITY : DEFAULT_SECONDS);
+    const isExpectedDeadlock = row.status === 'passed' && job.model.expectation.verdict === 'deadlock';
+    rows.push(isExpectedDeadlock ? withPastDeadlock(row, await search(worker, pastDeadlockJob(job), PAST_DEADLOCK.seconds)) : row);
   });
 }
 
