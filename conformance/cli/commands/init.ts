@@ -101,7 +101,7 @@ async function init({ io }: Host, dir: string, { example, from, live, raft, lang
   return write({ title, files, steps: [install, 'npx vitest run   # fails, and names the code to write first'] }, ...left, ...notes);
 }
 
-function written(title: string, files: readonly ProjectFile[], notes: readonly string[], steps: readonly string[]): string {
+function written(title: string, files: readonly Pick<ProjectFile, 'path'>[], notes: readonly string[], steps: readonly string[]): string {
   const list = files.map(({ path }) => `  ${path}`).sort();
   return joinBlocks([[`Written: ${title}`, ...list], notes, ['Next:', ...steps.map((step) => `  ${step}`)]]);
 }

@@ -29,6 +29,11 @@ export interface ProjectFile {
   readonly text: string;
 }
 
+export interface BinaryFile {
+  readonly path: string;
+  readonly bytes: Uint8Array;
+}
+
 export function templateFiles(name: string): readonly ProjectFile[] {
   const folder = join(packageRoot(), TEMPLATES, name);
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -92,7 +97,7 @@ export function packageName(folder: string): string {
 }
 
 /** Writes all files or none, and never overwrites a file. @param shown the folder as the user named it @throws TlaError `usage` */
-export function writeProject(folder: string, shown: string, files: readonly ProjectFile[]): void {
+export function writeProject(folder: string, shown: string, files: readonly (ProjectFile | BinaryFile)[]): void {
   if (existsSync(folder) && !statSync(folder).isDirectory())
     throw usageError(`The project cannot be written to ${shown}: it is a file. Nothing was written`);
   const there = files.filter(({ path }) => existsSync(join(folder, path))).map(({ path }) => path);
@@ -102,12 +107,12 @@ export function writeProject(folder: string, shown: string, files: readonly Proj
     );
   const made: string[] = [];
   try {
-    for (const { path, text } of files) {
-      const file = join(folder, path);
+    for (const one of files) {
+      const file = join(folder, one.path);
       const first = mkdirSync(dirname(file), { recursive: true });
       if (first !== undefined) made.push(resolve(first));
       // The flag also protects a file that was created after the check above.
-      writeFileSync(file, text, { flag: 'wx' });
+      writeFileSync(file, 'text' in one ? one.text : one.bytes, { flag: 'wx' });
       made.push(file);
     }
   } catch (error) {
@@ -121,7 +126,7 @@ interface Manifest {
 }
 
 /** URLs and paths contain a colon or a slash, and versions, ranges and tags do not. */
-const isOfRegistry = (wanted: string): boolean => !/[:/]/.test(wanted);
+export const isOfRegistry = (wanted: string): boolean => !/[:/]/.test(wanted);
 
 /**
  * The dependency specifier that gives a project the same package as the installed one.
@@ -147,14 +152,14 @@ export function pathOf(wanted: string): string | undefined {
   return /^(?:file:|link:|(?=[./]|~\/))(.+)$/.exec(wanted)?.[1];
 }
 
+export const DEPENDENCY_KINDS: readonly string[] = ['dependencies', 'devDependencies', 'optionalDependencies'];
+
 /** The specifier with which the package.json in a folder depends on a package. */
 export function wantedBy(user: string, name: string): string | undefined {
   const file = join(user, 'package.json');
   if (!existsSync(file)) return undefined;
   const manifest: Manifest = orUsageError('The manifest', file, () => JSON.parse(readTextFile(file)));
-  return ['dependencies', 'devDependencies', 'optionalDependencies']
-    .map((kind) => manifest[kind]?.[name])
-    .find((text) => text !== undefined);
+  return DEPENDENCY_KINDS.map((kind) => manifest[kind]?.[name]).find((text) => text !== undefined);
 }
 
 /** npm resolves a `file:` path from the project's real folder, after following symbolic links. */

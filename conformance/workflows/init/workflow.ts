@@ -3,42 +3,49 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
-import { git, packageOf } from '../../support/index-node.ts';
+import { git } from '../../support/index-node.ts';
+import type { InstallStep } from './installation.ts';
 import type { Scaffold } from './language.ts';
-import { templateFiles } from './project.ts';
-import { publishedAction, type Survey, survey } from './survey.ts';
+import { DEFAULT_NODE } from './node-version.ts';
+import { COPY, COPY_FOLDER, copyFiles } from './packed-copy.ts';
+import { type BinaryFile, type ProjectFile, templateFiles } from './project.ts';
+import { type Survey, survey } from './survey.ts';
 
 const PATH = '.github/workflows/lockstep.yml';
 
-/** No account on GitHub can have this name, so the placeholder cannot run a stranger's action. */
-const UNKNOWN = '_OWNER_/_REPO_';
+interface Workflow extends Omit<Scaffold, 'files'> {
+  readonly root: string;
+  readonly files: readonly (ProjectFile | BinaryFile)[];
+  readonly notes: readonly string[];
+}
 
 /** @param folder the part of a repository to search @throws TlaError `usage` */
-export function workflowFor(folder: string): Scaffold & { readonly root: string; readonly notes: readonly string[] } {
+export function workflowFor(folder: string): Workflow {
   const found = survey(folder);
-  const { root, models, bindings, installations } = found;
+  const { root, models, bindings, installation } = found;
   if (existsSync(join(root, PATH))) throw usageError(`${PATH} already exists. Nothing was written. To make a new one, delete it first`);
   if (models === undefined && bindings.length === 0)
     throw usageError(
       ['There is nothing to check, because no .cfg file and no binding was found. Nothing was written.', ...found.notes].join('\n'),
     );
-  const action = installations[0]?.action ?? publishedAction() ?? `${UNKNOWN}@v${packageOf().version}`;
+  const { needsCopy } = installation;
+  const files = [{ path: PATH, text: workflowText(found) }, ...(needsCopy ? copyFiles(root) : [])];
+  const copy = existsSync(join(root, COPY)) ? 'which was already there and may be another version' : 'a copy of this version';
   const notes = [
     ...(models === undefined ? [] : [`Runs check on the models in ${models}/`]),
     ...bindings.map(({ file, isKit }) => (isKit ? `Runs the Raft kit with ${file}` : `Runs conform and review with ${file}`)),
+    ...(needsCopy ? [`Installs Lockstep from ${COPY}, ${copy}`] : []),
     ...found.notes.map((note) => `Warning: ${note}`),
   ];
   const steps = [
-    ...(action.startsWith(UNKNOWN)
-      ? [`Replace ${UNKNOWN} in the workflow with Lockstep's repository, which this copy does not know.`]
-      : []),
     'If your code needs more than its npm packages, Go, Rust or Python, add steps that install it.',
-    'Commit the workflow, and open a pull request.',
+    `Commit the workflow${needsCopy ? ` and ${COPY_FOLDER}/` : ''}, and open a pull request.`,
   ];
-  return { root, title: 'a workflow for GitHub Actions', files: [{ path: PATH, text: workflowText(found, action) }], notes, steps };
+  return { root, title: 'a workflow for GitHub Actions', files, notes, steps };
 }
 
-function workflowText({ root, models, bindings, installations }: Survey, action: string): string {
+function workflowText({ root, models, bindings, installation }: Survey): string {
+  const { nodeFile, needsBun, steps, action } = installation;
   const row = (name: string, run: string, folder: string, path: string): string =>
     `- { name: ${scalar(name)}, run: ${run}, folder: ${scalar(folder)}, arguments: ${scalar(argument(path))} }`;
   const checks = [
@@ -48,12 +55,13 @@ function workflowText({ root, models, bindings, installations }: Survey, action:
   const reviews = bindings.flatMap(({ file, isKit }) =>
     isKit ? [] : `- { name: ${scalar(file)}, folder: ${scalar(dirname(file))}, binding: ${scalar(argument(basename(file)))} }`,
   );
+  const node = nodeFile === undefined ? `node-version: ${DEFAULT_NODE}` : `node-version-file: ${scalar(nodeFile)}`;
   const install = [
+    '- uses: actions/setup-node@v5',
+    `  with: { ${node}, package-manager-cache: false }`,
+    ...(needsBun ? ['- uses: oven-sh/setup-bun@v2'] : []),
     ...(bindings.some(({ needsGo }) => needsGo) ? ['- uses: actions/setup-go@v6', '  with: { go-version: stable, cache: false }'] : []),
-    ...installations.flatMap(({ folder, command }) => [
-      `- run: ${command}`,
-      ...(folder === '.' ? [] : [`  working-directory: ${scalar(folder)}`]),
-    ]),
+    ...steps.flatMap(stepLines),
   ];
   const main = orUndefined(() =>
     git(root, ['symbolic-ref', '--short', 'refs/remotes/origin/HEAD'])
@@ -74,11 +82,24 @@ function workflowText({ root, models, bindings, installations }: Survey, action:
   );
 }
 
-/** A YAML string. @throws TlaError `usage` if GitHub would evaluate a part of it */
+function stepLines({ folder, commands }: InstallStep): readonly string[] {
+  return [
+    '- run: |',
+    ...commands.map((command) => `    ${literal(command)}`),
+    ...(folder === '.' ? [] : [`  working-directory: ${scalar(folder)}`]),
+  ];
+}
+
+/** A YAML string. */
 function scalar(text: string): string {
+  return JSON.stringify(literal(text));
+}
+
+/** Returns the text as it is. @throws TlaError `usage` if GitHub would evaluate a part of it */
+function literal(text: string): string {
   if (/\$\{\{|\p{Cc}/u.test(text))
     throw usageError(`A workflow cannot contain the name ${JSON.stringify(text)}. Rename it. Nothing was written`);
-  return JSON.stringify(text);
+  return text;
 }
 
 /** A path as one word of the action's arguments. */

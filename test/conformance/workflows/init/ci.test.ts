@@ -6,6 +6,7 @@ import { wordsOf } from '../../../../scripts/action/command.mjs';
 import { Folder, spec } from '../../cli/support.ts';
 
 const PATH = '.github/workflows/lockstep.yml';
+const COPY = '.github/lockstep/lockstep-consensus.tgz';
 const LIVE = "import { liveBinding } from 'lockstep-consensus/live';\nexport const one = liveBinding({});";
 const manifest = (origin: string) => JSON.stringify({ devDependencies: { 'lockstep-consensus': origin } });
 const model = (folder: string) =>
@@ -19,12 +20,13 @@ beforeEach(() => {
 afterEach(() => folder.remove());
 
 async function init(files: Record<string, string>, ...more: string[]) {
-  folder.write(files);
+  // Packing takes seconds, and an existing copy is kept.
+  folder.write({ ...files, [COPY]: '' });
   const { code, out, err } = await folder.run(['init', '--ci', ...more]);
   expect([code, err]).toEqual([0, '']);
   const { check, review } = parse(folder.read(PATH)).jobs;
   const steps: string[] = check.steps.map((step: Record<string, string>) =>
-    [step.uses ?? step.run, step['working-directory']].join(' ').trim(),
+    [step.uses ?? step.run?.trim(), step['working-directory']].join(' ').trim(),
   );
   return { out, steps, checks: check.strategy.matrix.include, reviews: review?.strategy.matrix.include };
 }
@@ -65,9 +67,15 @@ it.each([
   ['package-lock.json', 'npm ci'],
   ['pnpm-lock.yaml', 'corepack enable && pnpm install --frozen-lockfile'],
   ['yarn.lock', 'corepack enable && yarn install --frozen-lockfile'],
-  ['other', 'npm install packages/a'],
+  ['bun.lock', 'bun install --frozen-lockfile'],
+  ['other', 'npm install --no-package-lock packages/a'],
 ])('installs a workspace that has the file %s', async (lock, command) => {
-  const { steps } = await init({ [lock]: '', 'packages/a/package.json': manifest('github:a/b'), 'packages/a/binding.ts': LIVE });
+  const { steps } = await init({
+    [lock]: '',
+    'package.json': '{ "workspaces": ["packages/*"] }',
+    'packages/a/package.json': manifest('github:a/b'),
+    'packages/a/binding.ts': LIVE,
+  });
   expect(steps).toContain(command);
 });
 
@@ -76,17 +84,37 @@ it.each([
   ['../lockstep.tgz', true],
   ['link:/opt/lockstep', true],
   ['file:ignored.tgz', true],
+  ['git+file:///opt/lockstep', true],
+  ['^0.3.0', true],
   ['file:vendor/lockstep.tgz', false],
   ['./vendor/lockstep.tgz', false],
   ['https://example.org/lockstep.tgz', false],
-])('warns if a runner cannot reach the dependency %s: %s', async (origin, warns) => {
+])('installs the packed copy if a runner cannot reach the dependency %s: %s', async (origin, isReplaced) => {
   const files = { 'package.json': manifest(origin), '.gitignore': 'ignored.tgz', 'ignored.tgz': '', 'vendor/lockstep.tgz': '' };
-  expect((await init({ ...files, ...model('.') })).out.includes('which a runner cannot reach')).toBe(warns);
+  const { out, steps } = await init({ ...files, ...model('.') });
+  expect([out.includes('which a runner cannot reach'), steps.join().includes(`=file:${COPY}`)]).toEqual([isReplaced, isReplaced]);
 });
 
-it('warns of a binding that cannot import Lockstep, and of a configuration without a module', async () => {
-  const { out } = await init({ 'binding.ts': LIVE, 'Lost.cfg': 'INIT Init' });
-  expect(out).toMatch(/Lost\.cfg will fail the check[\s\S]*binding\.ts will not load/);
+it('makes Yarn 2 and later write node_modules, where the action must be', async () => {
+  const { steps } = await init({ 'package.json': manifest('github:a/b'), 'yarn.lock': '__metadata:\n', 'binding.ts': LIVE });
+  expect(steps.join()).toContain('YARN_NODE_LINKER=node-modules yarn install --immutable');
+});
+
+it.each([
+  ['.nvmrc', 'v24.1.0\r\n', true],
+  ['.nvmrc', 'lts/hydrogen', false],
+  ['.node-version', '20.11.1', false],
+  ['.tool-versions', 'golang 1.22\nnodejs 20.19.0\n', true],
+  ['package.json', '{ "engines": { "node": "18.x || ^20.1" } }', true],
+  ['package.json', '{ "engines": { "node": ">=16 <20" } }', false],
+])('uses the Node of %s with %j, unless it is too old', async (file, text, isUsed) => {
+  const { out } = await init({ [file]: text, 'test/binding.ts': LIVE });
+  expect(folder.read(PATH)).toContain(isUsed ? `node-version-file: "${file}"` : 'node-version: 22');
+  expect(out.includes('Lockstep needs 20.19')).toBe(!isUsed);
+});
+
+it('warns of a configuration without a module', async () => {
+  expect((await init({ 'Lost.cfg': 'INIT Init' })).out).toContain('Lost.cfg will fail the check');
 });
 
 it.each(['my specs', "it's here", 'a: #b', '-x', '$& "c"', '%ACTION%', 'é'])('the name %s stays one argument', async (name) => {
