@@ -98,6 +98,7 @@ export { junit } from './report/junit.ts';
 export { page, summary } from './report/page-node.ts';
 export { sarif } from './report/sarif-node.ts';
 export { type GroupReport, type LogsRequest, type LogsResult, validateLogs } from './validate/files-node.ts';
-export { MAX_CANDIDATES, type OrdinaryOptions } from './validate/ordinary.ts';
+export type { OrdinaryOptions } from './validate/ordinary.ts';
+export { MAX_CANDIDATES } from './validate/pass.ts';
 export { loadWide, selectWithWide, unbounded, wideConfig, wideModelsOf, widened } from './wide/models-node.ts';
 export { testWide } from './wide/test-node.ts';

@@ -39,6 +39,8 @@ export interface OpSym {
   readonly instanceParams: number;
   body: X | undefined;
   native: string | undefined;
+  /** Computes a native operator that a tool has added to a formula. Its arguments may be lazy sets. */
+  readonly host?: (...values: number[]) => number;
   /** Its body may reach itself: compiled to a JavaScript function, never inlined. */
   recursive: boolean;
   /** Defined in a LET or as a LAMBDA: it may refer to parameters of its surroundings. */

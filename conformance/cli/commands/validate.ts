@@ -30,7 +30,7 @@ import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, libraryOption, naturalNumber, positiveInteger, repeated, threadCount } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
-interface ValidateFlags extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library'>, OrdinaryOptions {
+interface ValidateFlags extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library' | 'merge'>, OrdinaryOptions {
   readonly workers?: number;
   readonly json?: boolean;
 }
@@ -44,13 +44,19 @@ function pairs(usage: string, form: RegExp): (text: string, before?: ReadonlyMap
   };
 }
 
+function milliseconds(text: string): number {
+  const [, number] = /^(\d{1,12}(?:\.\d+)?)(?:ms)?$/.exec(text) ?? [];
+  if (number === undefined) throw usageError(`--skew takes milliseconds, such as 5 or 0.5, not ${JSON.stringify(text)}`);
+  return Number(number);
+}
+
 export function registerValidate(program: Command, host: Host): void {
   program
     .command('validate')
     .description(
       'Checks that the specification allows the steps recorded in a log. That is either an ordinary JSON log together with --spec (see docs/validate.md), or the trace logs that servers write when started with --trace (see docs/trace-log.md). If the check fails, the command prints the first line that the specification does not allow, and the reason.',
     )
-    .argument('<logs...>', 'ordinary logs, one per run, or trace logs, one per server, or a folder of them')
+    .argument('<logs...>', 'ordinary logs, one per run unless --merge is given, or trace logs, one per server, or a folder of them')
     .option(
       '--from <format>',
       `read another implementation's log format: ${Object.keys(foreignFormats).join(', ')}, or the path of your own reader module (see docs/other-logs.md)`,
@@ -59,8 +65,8 @@ export function registerValidate(program: Command, host: Host): void {
     .option('--config <file>', 'the configuration for --spec (default: SPEC.cfg beside the specification)')
     .option(
       '--field <name=path>',
-      'ordinary logs: read `action`, a variable or a parameter from another field, such as action=event.type; repeatable',
-      pairs('--field NAME=PATH', /^(\w+)=(.+)$/),
+      'ordinary logs: read `action`, a parameter, a variable or a part of one from another field, such as action=event.type or role[node]=role; repeatable',
+      pairs('--field NAME=PATH', /^(\w[^=]*)=(.+)$/),
     )
     .option(
       '--action <logged=name>',
@@ -68,6 +74,11 @@ export function registerValidate(program: Command, host: Host): void {
       pairs('--action LOGGED=NAME', /^(.+)=([^=]*)$/),
     )
     .option('--ignore <path>', 'ordinary logs: never compare this field; repeatable', repeated(String))
+    .option('--skip-other-messages', 'ordinary logs: skip and count the lines whose action field names no action')
+    .option('--merge', 'ordinary logs: the files are one run, such as one file per server, and their times order their lines')
+    .option('--skew <ms>', 'implies --merge: lines of different files that are this close may come in any order (default: 0)', milliseconds)
+    .option('--time <path>', "implies --merge: the field with a line's time (default: a usual name such as time or ts, or the prefix)")
+    .option('--one-behaviour', 'ordinary logs: check the properties in only one of the behaviours that explain the logs')
     .option(
       '--unlogged <n>',
       'ordinary logs: allow up to this many unlogged steps before each line (default: 0)',
@@ -75,7 +86,7 @@ export function registerValidate(program: Command, host: Host): void {
     )
     .option(
       '--max-states <n>',
-      `ordinary logs: stop if more states than this fit the log; the result is incomplete (default: ${MAX_CANDIDATES})`,
+      `ordinary logs: if more states than this fit the log, look for only one behaviour (default: ${MAX_CANDIDATES})`,
       positiveInteger('--max-states'),
     )
     .addOption(libraryOption())
@@ -102,6 +113,8 @@ interface ValidateReport extends LogsResult {
   readonly seconds: number;
   /** The number of unlogged steps that were allowed before each line. */
   readonly unlogged: number;
+  /** In milliseconds. */
+  readonly skew: number;
   /** The command that opens the first unexplained line in the explorer. Undefined if the explorer cannot read these logs. */
   readonly explorer: string | undefined;
   /** The command that repeats the run. */
@@ -118,10 +131,10 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
     const total = sumOf(explained, Number);
     return [counted(total, 'action'), `${grouped(total / Math.max(seconds(), 0.001))}/s`];
   });
-  const { field, action, ignore, unlogged, maxStates } = flags;
+  const { field, action, ignore, unlogged, maxStates, skipOtherMessages, skew, time, oneBehaviour } = flags;
   const result = await validateLogs({
     ...flags,
-    ordinary: { field, action, ignore, unlogged, maxStates },
+    ordinary: { field, action, ignore, unlogged, maxStates, skipOtherMessages, skew, time, oneBehaviour },
     cwd: io.cwd,
     paths,
     traceSpecifications: flags.config === undefined ? traceSpecifications : plainTraceSpecifications,
@@ -136,7 +149,15 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
   const isShown = result.verdict === 'unexplained' && flags.spec === undefined && flags.from === undefined;
   const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
   const events = sumOf(result.groups, (g) => g.events);
-  const report = { ...result, events, seconds: seconds(), unlogged: unlogged ?? 0, explorer, command: shellLine(host.argv) };
+  const report = {
+    ...result,
+    events,
+    seconds: seconds(),
+    unlogged: unlogged ?? 0,
+    skew: skew ?? 0,
+    explorer,
+    command: shellLine(host.argv),
+  };
   for (const text of new Set(result.groups.flatMap(({ warnings }) => warnings))) io.err(`Warning: ${text}\n`);
   host.report(validateReport(report));
   io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, pageStyle(io)));
@@ -177,7 +198,13 @@ function validateDocument(report: ValidateReport): unknown {
       message: g.message,
       at: g.at,
       actions: Object.fromEntries(g.actions),
-      ...(g.omissions && { file: report.ordinary?.[g.group], unlogged: report.unlogged, ...g.omissions }),
+      ...(g.omissions && {
+        file: report.runs?.[g.group]?.[0],
+        files: report.runs?.[g.group],
+        skew: report.skew,
+        unlogged: report.unlogged,
+        ...g.omissions,
+      }),
     })),
     explorer,
     command,
@@ -199,9 +226,10 @@ function unexplainedText(at: Unexplained, colors: Colors): string {
     `    specification: ${spec === undefined ? 'there is no such variable' : cut(spec)}`,
   ]);
   const guards = at.guards.map(({ at: place, text }) => `  ${place}: false here: ${text}`);
-  const title = `${colors.bold(`${at.file}:${at.line}`)}: ${colors.red(at.action)}`;
-  const note = at.earlierRule === undefined ? [] : [`  Note: ${oneLine(at.earlierRule)}`];
-  return [title, `  ${cut(at.message)}`, ...rows.flat(), ...guards, ...note].join('\n');
+  const title = `${colors.bold(`${at.file}:${at.line}`)}: ${colors.red(cut(at.action))}`;
+  const notes = [at.earlierRule, at.advice].flatMap((note) => (note === undefined ? [] : [`  Note: ${oneLine(note)}`]));
+  const others = (at.others ?? []).map((other) => `\nAlso blocked: ${unexplainedText(other, colors)}`);
+  return [title, `  ${cut(at.message)}`, ...rows.flat(), ...guards, ...notes, ...others].join('\n');
 }
 
 /** How often each action was taken, in all groups. */
@@ -231,7 +259,7 @@ function checksOf({ groups }: ValidateReport): ConfiguredChecks {
   };
 }
 
-function list(title: string, items: readonly string[]): string {
+function list(title: string, items: readonly string[] = []): string {
   return items.length === 0 ? '' : ` ${title}: ${oneLine(items.join(', '))}.`;
 }
 
@@ -239,10 +267,20 @@ function list(title: string, items: readonly string[]): string {
 function omissionsText({ omissions, verdict, at, unknown }: GroupReport): string {
   if (omissions === undefined) return '';
   const { skippedLines, ignoredFields, unseenVariables, untakenActions } = omissions;
-  const skipped = skippedLines === 0 ? '' : ` Skipped: ${counted(skippedLines, 'line')} with neither an action nor a variable.`;
+  const kind = omissions.skippedMessages?.length ? 'without an action of the specification' : 'with neither an action nor a variable';
+  const skipped = skippedLines === 0 ? '' : ` Skipped: ${counted(skippedLines, 'line')} ${kind}.`;
   const soFar = verdict === 'explained' || (at ?? unknown) === undefined ? '' : ' so far';
-  const lists = [list(`Variables that no line showed${soFar}`, unseenVariables), list(`Actions that no line took${soFar}`, untakenActions)];
-  return `${skipped}${list('Ignored fields', ignoredFields)}${lists.join('')}`.trimStart();
+  const messages = omissions.skippedMessages?.map((text) => (text === '...' ? 'and others' : JSON.stringify(text)));
+  const lists = [
+    list('Skipped messages', messages),
+    list('Ignored fields', ignoredFields),
+    list('Variables shown in part', omissions.partialVariables),
+    list(`Variables that no line showed${soFar}`, unseenVariables),
+    list(`Parameters that no line showed${soFar}`, omissions.unseenParameters),
+    list('Compared only in the branches that choose them', omissions.optionalChoices),
+    list(`Actions that no line took${soFar}`, untakenActions),
+  ];
+  return `${skipped}${lists.join('')}`.trimStart();
 }
 
 function checksClaim({ checked, notChecked, notApplied, falseAssumptions, isOnlyBehaviour }: ConfiguredChecks): string {
@@ -256,16 +294,18 @@ function validateClaim(report: ValidateReport, colors: Colors): string {
   const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;
   const [unit, parts] = report.ordinary === undefined ? ['action', 'groups'] : ['line', 'separate runs'];
   const size = `${counted(report.events, unit)}${of}${groups.length < 2 ? '' : ` in ${groups.length} ${parts}`}`;
+  const isMerged = report.runs?.some((files) => files.length > 1) === true;
+  const order = isMerged ? ` Lines of different files may swap if they are at most ${report.skew} ms apart (--skew).` : '';
   const gaps = report.unlogged === 0 ? '' : ` Up to ${counted(report.unlogged, 'unlogged step')} may precede each line.`;
   const at = firstUnexplained(report);
   const skips = notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0) === 0 ? '' : ' Some input was skipped.';
   if (verdict === 'explained')
-    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${gaps}${skips}${checksClaim(checksOf(report))} Anything that the logs do not record was not checked.`;
+    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${order}${gaps}${skips}${checksClaim(checksOf(report))} Anything that the logs do not record was not checked.`;
   const explained = `${report.events === 1 ? 'was' : 'were'} explained`;
   if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} ${explained}.`;
   if (at?.violated !== undefined)
     return `${colors.red(colors.bold('VIOLATED'))} A behaviour of ${spec} explains the logs up to ${at.file}:${at.line}, where ${propertyTitle(at.violated)} does not hold.`;
-  return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it ${explained}.${gaps}`;
+  return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it ${explained}.${order}${gaps}`;
 }
 
 function validateText(report: ValidateReport, { colors, reading }: PageStyle): string {
@@ -291,22 +331,20 @@ function validateReport(report: ValidateReport): Report {
   };
 }
 
-/** A remark, because SARIF and the annotations of a failed run do not contain the claim. */
-function omissionsFinding({ spec, ordinary }: ValidateReport, group: GroupReport): readonly Finding[] {
-  const file = ordinary?.[group.group];
+/** A remark, because SARIF and the annotations of a failed run do not contain the claim. Nearly every log omits something, so a pass gets one only for a note. */
+function omissionsFinding({ spec, runs }: ValidateReport, group: GroupReport): readonly Finding[] {
+  const file = runs?.[group.group]?.[0];
   const message = [omissionsText(group), ...group.notes].join(' ').trim();
-  if (file === undefined || message === '') return [];
+  if (file === undefined || message === '' || (group.verdict === 'explained' && group.notes.length === 0)) return [];
   const of = { suite: spec, name: `left out of ${file}`, seconds: 0 };
   return [problemFinding(of, 'noted', { rule: 'coverage', message, places: [{ file, line: 1, role: 'log' }] })];
 }
 
-function groupFinding(
-  { protocol, spec, explorer, ordinary }: ValidateReport,
-  { group, verdict, message, at, unknown, seconds }: GroupReport,
-): Finding {
+function groupFinding({ protocol, spec, explorer, ordinary }: ValidateReport, report: GroupReport): Finding {
+  const { group, verdict, message, at, unknown, seconds } = report;
   const file = ordinary?.[group];
   const of = file === undefined ? { suite: `logs of ${protocol}`, name: `group ${group}`, seconds } : { suite: spec, name: file, seconds };
-  if (verdict === 'explained') return { ...of, verdict: 'passed' };
+  if (verdict === 'explained') return { ...of, verdict: 'passed', output: omissionsText(report) };
   if (at === undefined)
     return problemFinding(of, 'error', {
       rule: 'incomplete',

@@ -12,7 +12,7 @@ import {
   withoutProperties,
   type X,
 } from '../../checker/index.ts';
-import { type Subactions, subactionsOf } from '../compare/called.ts';
+import { onEachBranch } from '../compare/called.ts';
 import { evaluate } from '../compare/collector.ts';
 
 /** One result of an action. */
@@ -89,7 +89,8 @@ export class Witnesses {
         if (found !== undefined) bound.add(variable.name);
         return found ?? both(stored(variable), all);
       }, call);
-    const x = this.rewritten(
+    const x = onEachBranch(
+      this.analysis,
       next.x,
       (part) => (isAction(part) ? recorded(part) : undefined),
       () => ({ k: 'bool', value: false, loc }),
@@ -113,33 +114,7 @@ export class Witnesses {
       const sym = part.bounds.flatMap(({ syms }) => syms).find((one) => fieldName(one.name) === name);
       return sym && { ...part, body: both(stored(variable, { k: 'ref', sym, loc }), part.body) };
     };
-    return this.rewritten(x, bound, (part) => both(stored(variable), part));
-  }
-
-  /** Applies `hit` once on each branch of an action, and `miss` to the branches where it does not apply. Undefined if it applies nowhere. */
-  private rewritten(x: X, hit: (x: X) => X | undefined, miss: (x: X) => X): X | undefined {
-    if (!this.analysis.hasPrime(x)) return undefined;
-    const own = hit(x);
-    if (own !== undefined) return own;
-    const { parts, rebuild } = this.partsOf(x);
-    const found = new Map(parts.map((part) => [part, this.rewritten(part, hit, miss)]));
-    const count = [...found.values()].filter((part) => part !== undefined).length;
-    const isConjunction = x.k === 'prim' && x.op === '/\\';
-    // If two conjuncts bind the same name, it is unknown which one is meant.
-    if (count === 0 || (isConjunction && count > 1)) return undefined;
-    return rebuild((part) => found.get(part) ?? (isConjunction ? part : miss(part)));
-  }
-
-  /** Like `subactionsOf`, but also enters a definition. */
-  private partsOf(x: X): Subactions {
-    const op = x.k === 'call' ? x.op : undefined;
-    if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive) return subactionsOf(x);
-    const { body } = op;
-    const rebuild = (f: (part: X) => X): X => {
-      const copy = { ...op, body: f(body) };
-      return op.captures ? { k: 'let', defs: [copy], body: { ...x, op: copy }, loc: x.loc } : { ...x, op: copy };
-    };
-    return { parts: [body], rebuild };
+    return onEachBranch(this.analysis, x, bound, (part) => both(stored(variable), part));
   }
 }
 

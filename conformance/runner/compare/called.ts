@@ -1,5 +1,5 @@
 /** Follows the calls and branches in a specification. */
-import { forEachChild, type OpSym, type X } from '../../checker/index.ts';
+import { type Analysis, forEachChild, type OpSym, type X } from '../../checker/index.ts';
 
 /** The definitions that these formulas call, directly or indirectly, in depth-first order. */
 export function calledDefinitions(formulas: readonly X[]): ReadonlySet<OpSym> {
@@ -16,7 +16,7 @@ export function calledDefinitions(formulas: readonly X[]): ReadonlySet<OpSym> {
 }
 
 /** The actions that a formula consists of. `rebuild` copies the formula with each of them replaced. */
-export type Subactions = { readonly parts: readonly X[]; readonly rebuild: (f: (part: X) => X) => X };
+type Subactions = { readonly parts: readonly X[]; readonly rebuild: (f: (part: X) => X) => X };
 
 export function subactionsOf(x: X): Subactions {
   if (x.k === 'prim' && (x.op === '/\\' || x.op === '\\/')) return { parts: x.args, rebuild: (f) => ({ ...x, args: x.args.map(f) }) };
@@ -28,4 +28,30 @@ export function subactionsOf(x: X): Subactions {
       rebuild: (f) => ({ ...x, arms: x.arms.map((arm) => ({ ...arm, value: f(arm.value) })), other: x.other && f(x.other) }),
     };
   return { parts: [], rebuild: () => x };
+}
+
+/** Applies `hit` once on each branch of an action, and `miss` to the branches where it does not apply. Undefined if it applies nowhere. */
+export function onEachBranch(analysis: Analysis, x: X, hit: (x: X) => X | undefined, miss: (x: X) => X = (part) => part): X | undefined {
+  if (!analysis.hasPrime(x)) return undefined;
+  const own = hit(x);
+  if (own !== undefined) return own;
+  const { parts, rebuild } = partsOf(x);
+  const found = new Map(parts.map((part) => [part, onEachBranch(analysis, part, hit, miss)]));
+  const count = [...found.values()].filter((part) => part !== undefined).length;
+  const isConjunction = x.k === 'prim' && x.op === '/\\';
+  // If two conjuncts bind the same name, it is unknown which one is meant.
+  if (count === 0 || (isConjunction && count > 1)) return undefined;
+  return rebuild((part) => found.get(part) ?? (isConjunction ? part : miss(part)));
+}
+
+/** Like `subactionsOf`, but also enters a definition. */
+function partsOf(x: X): Subactions {
+  const op = x.k === 'call' ? x.op : undefined;
+  if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive) return subactionsOf(x);
+  const { body } = op;
+  const rebuild = (f: (part: X) => X): X => {
+    const copy = { ...op, body: f(body) };
+    return op.captures ? { k: 'let', defs: [copy], body: { ...x, op: copy }, loc: x.loc } : { ...x, op: copy };
+  };
+  return { parts: [body], rebuild };
 }

@@ -80,7 +80,7 @@ export function isAddress(explorer: string): boolean {
  * another check of the suite failed first, or that the engine does not support it. `noted` is a remark and not a failure.
  */
 type Outcome =
-  | { readonly verdict: 'passed' }
+  | { readonly verdict: 'passed'; readonly output?: string }
   | { readonly verdict: 'undecided'; readonly message: string }
   | { readonly verdict: 'failed' | 'error' | 'noted'; readonly problem: Problem };
 

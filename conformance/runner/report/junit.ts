@@ -45,8 +45,10 @@ function caseText(finding: Finding): string {
   const common = { name, classname: suite.replaceAll('.', '_'), time: seconds(finding.seconds) };
   const cached = finding.cached ? '<properties><property name="cached" value="true"/></properties>' : '';
   switch (finding.verdict) {
-    case 'passed':
-      return `    <testcase${attributes(common)}${cached === '' ? '/>' : `>${cached}</testcase>`}`;
+    case 'passed': {
+      const body = cached + (finding.output ? `<system-out>${xmlText(finding.output)}</system-out>` : '');
+      return `    <testcase${attributes(common)}${body === '' ? '/>' : `>${body}</testcase>`}`;
+    }
     case 'undecided':
       return `    <testcase${attributes(common)}><skipped${attributes({ message: finding.message })}/></testcase>`;
     case 'noted': {

@@ -1,5 +1,7 @@
 /** Evaluates the actions of an unchanged specification by name. An extra variable records the branch and the arguments of each step. */
 import {
+  Analysis,
+  bodyOf,
   type ConstSym,
   compileProgram,
   definition,
@@ -18,10 +20,12 @@ import {
   type X,
 } from '../../checker/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
-import type { Fields } from '../adapters/contract.ts';
+import type { Fields, Json } from '../adapters/contract.ts';
 import { refusingGuards } from '../replay/guards.ts';
-import { type Branch, branchesOf, namesOf } from './branches.ts';
-import { equals, fromJson } from './json.ts';
+import { type Branch, branchesOf, namesOf, passedAs } from './branches.ts';
+import { Choices, chosenNames } from './choices.ts';
+import { fromJson } from './json.ts';
+import { Locality } from './locality.ts';
 import type { FalseGuard } from './result.ts';
 import type { State } from './specification.ts';
 
@@ -29,6 +33,24 @@ import type { State } from './specification.ts';
 export interface Call {
   readonly action: string | undefined;
   readonly parameters: Fields;
+  /** The values of names that `\E` binds inside the action. */
+  readonly chosen: Fields;
+}
+
+/** What a line can show of an action. */
+export interface Signature {
+  readonly parameters: readonly string[];
+  /** The names that `\E` binds in it, each with true if all of its branches do. */
+  readonly choices: ReadonlyMap<string, boolean>;
+  /** True for Init and Next, whose names say nothing about a step. */
+  readonly isWhole: boolean;
+}
+
+/** Why a call cannot be taken. */
+export interface Refusal {
+  readonly guards: readonly FalseGuard[];
+  /** The logged names whose values `\E` could not choose. */
+  readonly impossible: readonly string[];
 }
 
 export interface CallStep {
@@ -47,13 +69,17 @@ function sharedParameters(same: Branch['actions']): readonly string[] {
 
 export class Actions {
   readonly model: Model;
-  /** The parameters of each action that a line can name. */
-  readonly parameters: ReadonlyMap<string, readonly string[]>;
+  readonly analysis: Analysis;
+  /** The actions that a line can name. */
+  readonly signatures: ReadonlyMap<string, Signature>;
+  private readonly mark: Model['module']['variables'][number];
+  private readonly choices: Choices;
   private readonly loc: Loc;
   private readonly branches: readonly Branch[];
   private readonly programs: Map<string, Program> = new Map();
 
-  constructor(model: Model) {
+  /** @param unrelated receives the logged names that were not compared */
+  constructor(model: Model, unrelated: Set<string>) {
     const { next } = model;
     if (next === undefined) throw usageError('The configuration needs SPECIFICATION, or INIT and NEXT, to explain a log');
     const { x, name } = next;
@@ -61,12 +87,22 @@ export class Actions {
     const hidden = new Set<OpSym>();
     this.model = model;
     this.loc = x.loc;
+    this.analysis = new Analysis(model);
+    this.mark = { k: 'var', name: '$call', index: model.module.variables.length, loc: x.loc };
+    this.choices = new Choices(model, this.analysis, { k: 'ref', sym: this.mark, loc: x.loc }, unrelated);
     this.branches = branchesOf(x.k === 'call' ? x : { k: 'call', op: root, args: [], loc: x.loc }, hidden);
     // The branches miss some steps of a hidden action, so they could reject a correct line.
     const hiddenNames = new Set([...hidden].map((op) => op.name));
     const all = this.branches.flatMap(({ actions }) => actions);
     const usable = [...groupBy(all, (action) => action.name)].filter(([, same]) => same.every(({ op }) => !hiddenNames.has(op.name)));
-    this.parameters = new Map(usable.map(([action, same]) => [action, sharedParameters(same)]));
+    this.signatures = new Map(usable.map(([action, same]) => [action, this.signatureOf(same, action === all[0]?.name)]));
+  }
+
+  private signatureOf(same: Branch['actions'], isWhole: boolean): Signature {
+    const parameters = sharedParameters(same);
+    const lists = [...new Set(same.map(({ op }) => op))].map((op) => chosenNames(this.analysis, bodyOf(op)));
+    const names = lists.flatMap((list) => [...list.keys()]).filter((name) => !parameters.includes(name));
+    return { parameters, choices: new Map(names.map((name) => [name, lists.every((list) => list.get(name) === true)])), isWhole };
   }
 
   /** Returns the initial states, or more than `limit` of them. */
@@ -82,54 +118,83 @@ export class Actions {
     return [...new Set(this.branches.flatMap((branch) => namesOf(branch).find((name, i) => i > 0 && !taken.has(name)) ?? []))];
   }
 
-  /** Returns a function that visits the steps of a call from a state. That function throws TlaError `evaluation`. */
-  stepper(call: Call): (state: State, visit: (step: CallStep) => void) => void {
-    const key = [call.action, ...Object.keys(call.parameters)].join();
+  /** @param shown the values to which `\E` is restricted @throws TlaError `evaluation` */
+  steps(call: Call, state: State, shown: Fields = { ...call.parameters, ...call.chosen }): readonly CallStep[] {
+    const key = [call.action, ...Object.keys(call.parameters), ...Object.keys(call.chosen)].join();
     const program = getOrCompute(this.programs, key, () => this.compile(call, false, []));
-    return this.stepperOf(program, call);
+    this.choices.shown = shown;
+    return this.stepsOf(program, call, state);
   }
 
-  /** Returns the guards that keep a call from being taken in any of these states. */
-  falseGuards(call: Call, states: readonly State[]): readonly FalseGuard[] {
+  /** The values of a parameter in the enabled steps, and those of the suspects that Next could pass if the action were enabled. */
+  argumentsOf(action: string | undefined, name: string, state: State, suspects: readonly Json[]): readonly number[] {
+    const { heap, modelValues } = this.model;
+    const sets = new Set<number>();
+    this.choices.onRestricted = (_field, _guard, _isEmpty, set) => void sets.add(set);
+    const steps = orUndefined(() => this.steps({ action, parameters: { [name]: null }, chosen: {} }, state, {})) ?? [];
+    this.choices.onRestricted = undefined;
+    const isPassed = (value: number): boolean => [...sets].some((set) => orUndefined(() => heap.has(set, value)));
+    return [...steps.flatMap(({ args }) => args), ...suspects.map((x) => fromJson(heap, x, modelValues)).filter(isPassed)];
+  }
+
+  /** See locality.ts. @param messages the variables that are sets */
+  isLocal(action: string, messages: readonly number[]): boolean {
+    const [first = ''] = this.signatures.get(action)?.parameters ?? [];
+    return this.branches.every((branch) => {
+      const op = branch.actions.find(({ name }) => name === action)?.op;
+      return op === undefined || new Locality(passedAs(branch, op, first), messages).holdsFor(branch);
+    });
+  }
+
+  /** Finds what keeps a call from being taken in any of these states. */
+  refusal(call: Call, states: readonly State[]): Refusal {
+    const { choices } = this;
+    const sets = new Map<string, { readonly field: string; readonly guard: FalseGuard; readonly isEmpty: boolean }>();
     const guardsWith = (pinned: readonly number[]): readonly FalseGuard[] => {
       const program = this.compile(call, true, pinned);
-      const step = this.stepperOf(program, call);
-      for (const state of states) orUndefined(() => step(state, () => {}));
+      for (const state of states) orUndefined(() => this.stepsOf(program, call, state));
       const own = this.branches.flatMap(({ actions }) => actions.map(({ op }) => formatLoc(op.loc)));
       const all = (program.coverage() ?? []).flatMap(({ guards }) => guards).filter(({ at }) => !own.includes(at));
       return [...new Map(refusingGuards(all).map(({ at, text }) => [at, { at, text }])).values()];
     };
-    // Arguments that depend on the state are pinned to the logged values, because a guard may hold for other arguments.
+    choices.shown = { ...call.parameters, ...call.chosen };
+    choices.onRestricted = (field, guard, isEmpty) => {
+      const key = `${guard.at} ${field}`;
+      sets.set(key, { field, guard, isEmpty: isEmpty && sets.get(key)?.isEmpty !== false });
+    };
+    // Arguments that are computed are pinned to the logged values, because a guard may hold for other arguments.
     const { heap, modelValues } = this.model;
     const pinned = guardsWith(Object.values(call.parameters).map((x) => fromJson(heap, x, modelValues)));
-    return pinned.length > 0 ? pinned : guardsWith([]);
+    const guards = pinned.length > 0 ? pinned : guardsWith([]);
+    choices.onRestricted = undefined;
+    const empty = [...sets.values()].filter(({ isEmpty }) => isEmpty);
+    return { guards: [...empty.map(({ guard }) => guard), ...guards], impossible: empty.map(({ field }) => field) };
   }
 
-  private stepperOf(program: Program, { action, parameters }: Call): ReturnType<Actions['stepper']> {
+  private stepsOf(program: Program, { parameters }: Call, state: State): readonly CallStep[] {
     const { heap } = this.model;
-    const fits = ({ name, value }: { readonly name: string; readonly value: number }): boolean =>
-      !Object.hasOwn(parameters, name) || equals(heap, parameters[name] ?? null, value);
-    const instances = program.instances.flatMap((one, i) => (one.name !== action || one.parameters.every(fits) ? [i] : []));
-    return (state, visit) => {
-      const take = (): void => {
-        const values = program.readT();
-        const mark = values.pop() ?? heap.emptySeq;
-        const args = Object.keys(parameters).map((_, i) => heap.at(mark, i + 2));
-        visit({ state: values, branch: this.branches[heap.intVal(heap.at(mark, 1))], args });
-      };
-      program.setSink({ action: -1, steps: false, offer: () => true, take });
-      loadValues(program, [...state, heap.emptySeq]);
-      for (const instance of instances) program.step(instance);
+    const found: CallStep[] = [];
+    const take = (): void => {
+      const values = program.readT();
+      const mark = values.pop() ?? heap.emptySeq;
+      const args = Object.keys(parameters).map((_, i) => heap.at(mark, i + 2));
+      found.push({ state: values, branch: this.branches[heap.intVal(heap.at(mark, 1))], args });
     };
+    program.setSink({ action: -1, steps: false, offer: () => true, take });
+    loadValues(program, [...state, heap.emptySeq]);
+    for (const instance of program.instances.keys()) program.step(instance);
+    return found;
   }
 
   /** Compiles the branches of an action, in which the extra variable becomes `<<branch, argument, ...>>`. */
-  private compile({ action, parameters }: Call, coverage: boolean, pinned: readonly number[]): Program {
-    const { model, loc } = this;
+  private compile({ action, parameters, chosen }: Call, coverage: boolean, pinned: readonly number[]): Program {
+    const { model, loc, mark: sym, choices } = this;
     const names = Object.keys(parameters);
     const values = new Map(model.values);
-    const sym = { k: 'var', name: '$call', index: model.module.variables.length, loc } as const;
-    const formulas = this.branches.flatMap(({ actions, formula }, branch) => {
+    const withChoices = (body: X): X =>
+      Object.keys(chosen).reduce((x, name) => choices.restrict(x, name, (one) => one.name === name), body);
+    const formulas = this.branches.flatMap((branch, index) => {
+      const { actions, formula } = branch;
       const op = (action === undefined ? actions.at(-1) : actions.find(({ name }) => name === action))?.op;
       if (op === undefined) return [];
       const prim = (name: string, ...args: readonly X[]): X => ({ k: 'prim', op: name, args, loc: op.loc });
@@ -141,11 +206,12 @@ export class Actions {
       });
       const mark = prim('=', prim("'", { k: 'ref', sym, loc }), {
         k: 'tuple',
-        items: [{ k: 'num', value: BigInt(branch), loc }, ...args],
+        items: [{ k: 'num', value: BigInt(index), loc }, ...args],
         loc,
       });
       // The mark comes last, because an argument may have a value only if the guards hold.
-      return [formula((one, body) => (one === op ? prim('/\\', ...pins, body, mark) : body))];
+      const marked = formula((one, body) => (one === op ? prim('/\\', ...pins, withChoices(body), mark) : body));
+      return [names.reduce((x, name) => choices.restrict(x, name, (one) => one === passedAs(branch, op, name)), marked)];
     });
     const module = { ...model.module, variables: [...model.module.variables, sym] };
     const next = { name: 'Next', x: { k: 'prim', op: '\\/', args: formulas, loc } } as const;

@@ -2,12 +2,12 @@
  * Splits the next-state relation into branches, each with the definitions that it passes through. The checker's own action instances are
  * not enough for a log, because they lose the name and arguments of `Receive` in `\E m \in msgs : Receive(m)`, or below a conjunction.
  */
-import { bodyOf, calledBy, forEachChild, levelOf, type OpSym, type X } from '../../checker/index.ts';
+import { type Arg, bodyOf, calledBy, forEachChild, levelOf, type OpSym, type X } from '../../checker/index.ts';
 import { subactionsOf } from '../compare/called.ts';
 
 export interface Branch {
   /** The definitions from the next-state relation inwards. A step of the branch is a step of each of these actions. */
-  readonly actions: readonly { readonly name: string; readonly op: OpSym }[];
+  readonly actions: readonly { readonly name: string; readonly op: OpSym; readonly args: readonly Arg[] }[];
   /** The actions in other conjuncts, which a step of the branch may take at the same time. */
   readonly alongside: readonly string[];
   /** The next-state relation without its other branches. `edit` may change the body of each definition on the way. */
@@ -24,7 +24,7 @@ export function branchesOf(x: X, hidden: Set<OpSym>): readonly Branch[] {
     for (const arg of x.args) hide(arg.k === 'opArg' ? { ...arg, k: 'call', args: [] } : arg, hidden);
     return branchesOf(bodyOf(op), hidden).map(({ actions, alongside, formula }) => ({
       // In `Send(m) == Channel!Send(m)`, the name means the outer definition.
-      actions: [{ name, op }, ...actions.filter((inner) => inner.name !== name)],
+      actions: [{ name, op, args: x.args }, ...actions.filter((inner) => inner.name !== name)],
       alongside,
       formula: (edit) => ({ ...x, op: { ...op, body: edit(op, formula(edit)) } }),
     }));
@@ -32,6 +32,16 @@ export function branchesOf(x: X, hidden: Set<OpSym>): readonly Branch[] {
   const parts = partsOf(x, inside);
   if (parts.length === 0) hide(x, hidden);
   return parts.some(isNamed) ? parts : [{ actions: [], alongside: [], formula: () => x }];
+}
+
+/** The name that Next passes unchanged as an action's parameter, such as c for `\E c \in Client : Ask(c)`. */
+export function passedAs({ actions }: Branch, op: OpSym, parameter: string): unknown {
+  let name: unknown = op.params.findLast((one) => one.name === parameter);
+  for (const outer of actions.toReversed()) {
+    const argument = outer.args.find((_, i) => outer.op.params[i] === name);
+    if (argument !== undefined) name = argument.k === 'ref' ? argument.sym : undefined;
+  }
+  return name;
 }
 
 export function namesOf({ actions }: Branch): readonly string[] {

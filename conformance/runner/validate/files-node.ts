@@ -20,11 +20,11 @@ import { Validator } from './validator.ts';
 const SUFFIX = '.ndjson';
 
 /** A note for each file in a folder that looks like a log but is skipped, such as a rotated or compressed log. */
-function skippedFiles(cwd: string, paths: readonly string[]): readonly string[] {
+function skippedFiles(cwd: string, paths: readonly string[], logName: RegExp = /\.(ndjson|jsonl)\b/i): readonly string[] {
   return paths
     .filter((path) => isFolder(cwd, path))
     .flatMap((path) => readdirSync(resolve(cwd, path)).map((name) => join(path, name)))
-    .filter((file) => /\.(ndjson|jsonl)\b/i.test(basename(file)) && !file.endsWith(SUFFIX))
+    .filter((file) => logName.test(basename(file)) && !file.endsWith(SUFFIX))
     .map((file) => `${file} is skipped, because its name does not end with ${SUFFIX}`);
 }
 
@@ -66,7 +66,7 @@ export interface GroupJob {
   readonly constants: Fields;
   /** For a log in a foreign format, the processes that write to it. */
   readonly foreign?: readonly string[];
-  /** Set for an ordinary log, which is a group of its own. */
+  /** Set for ordinary logs, where each run is a group. */
   readonly ordinary?: OrdinaryOptions;
 }
 
@@ -84,18 +84,18 @@ export async function work(job: GroupJob, { progress, isStopped }: Omit<JobConte
   const { cwd, logs, group, config, library } = job;
   const seconds = stopwatch();
   const files = findSpec(cwd, job.spec, { library, config });
-  const notes: string[] = [];
-  const onNote = (note: string): void => void notes.push(note);
-  const [name = ''] = logs;
+  const notes = new Set<string>();
+  const onNote = (note: string): void => void notes.add(note);
+  const reopened = (name: string): LogSource => ({ name, lines: { [Symbol.iterator]: () => linesOf(cwd, name) }, onNote });
   const validator =
     job.ordinary === undefined
       ? traceValidator(new Specification(files, job.constants), job, onNote)
-      : new OrdinaryLog(files, openLog(cwd, name, onNote), group, job.ordinary);
+      : new OrdinaryLog(files, logs.map(reopened), group, job.ordinary);
   const result = validator.run((events) => {
     progress(() => events);
     return isStopped();
   });
-  return { ...result, group, notes, warnings: validator.warnings, seconds: seconds() };
+  return { ...result, group, notes: [...notes], warnings: validator.warnings, seconds: seconds() };
 }
 
 /** A validator for one log per process, or for a single log in a foreign format to which all processes write. */
@@ -116,8 +116,9 @@ export interface LogsResult {
   readonly processes: readonly string[];
   readonly spec: string;
   readonly groups: readonly GroupReport[];
-  /** For ordinary logs, the file of each group. */
+  /** For ordinary logs, the files of each group, separated by commas. */
   readonly ordinary?: readonly string[];
+  readonly runs?: readonly (readonly string[])[];
   /** A note for each skipped file. Skipped lines are noted in their group. */
   readonly notes?: readonly string[];
 }
@@ -143,6 +144,8 @@ export interface LogsRequest {
   readonly workers: number;
   /** The options for ordinary logs. */
   readonly ordinary?: OrdinaryOptions;
+  /** True if the ordinary logs are one run. */
+  readonly merge?: boolean | undefined;
   /** The specifications in this package, by protocol and by foreign format. */
   readonly traceSpecifications: Readonly<Record<string, string>>;
   readonly foreignFormats: Readonly<Record<string, string>>;
@@ -162,7 +165,7 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   const own = from === undefined && !hasHeader ? request.spec : undefined;
   if (own !== undefined && !isTraceModule(findSpec(cwd, own, { library, config }))) return validateOrdinary(request, logs, own);
   if (Object.values(request.ordinary ?? {}).some((value) => value !== undefined))
-    throw usageError('--field, --action, --ignore, --unlogged and --max-states need an ordinary log and --spec, not a trace log or --from');
+    throw usageError('Options such as --field, --skew and --unlogged need an ordinary log and --spec, not a trace log or --from');
   if (from !== undefined) return validateForeign(request, logs, from);
   const { protocol, groups, processes } = commonHeader(logs.map((path) => new ProcessLog(openLog(cwd, path), 0)));
   const spec = request.spec ?? packaged(cwd, request.traceSpecifications[protocol]);
@@ -174,12 +177,18 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   return { ...overall(reports), protocol, processes, spec, groups: reports, notes: skippedFiles(cwd, paths) };
 }
 
-/** Validates each log as a run of its own. */
+/** Validates the logs as one run, or each as a run of its own. */
 async function validateOrdinary(request: LogsRequest, logs: readonly string[], spec: string): Promise<LogsResult> {
   const { cwd, paths, config, library, ordinary = {} } = request;
-  const jobs = logs.map((log, group) => ({ cwd, logs: [log], spec, config, library, group, constants: {}, ordinary }));
+  const isOneRun = request.merge === true || ordinary.skew !== undefined || ordinary.time !== undefined;
+  const twice = !isOneRun ? undefined : logs.find((log, i) => logs.findIndex((other) => resolve(cwd, other) === resolve(cwd, log)) < i);
+  if (twice !== undefined) throw usageError(`${twice} is named twice, but a run has each file once`);
+  const runs = isOneRun ? [logs] : logs.map((log) => [log]);
+  const names = runs.map((run) => run.join(', '));
+  const jobs = runs.map((run, group) => ({ cwd, logs: run, spec, config, library, group, constants: {}, ordinary }));
   const groups = await validateAll(jobs, request);
-  return { ...overall(groups, logs), protocol: '', processes: [], spec, groups, ordinary: logs, notes: skippedFiles(cwd, paths) };
+  const notes = skippedFiles(cwd, paths, /\.(ndjson|jsonl|log)\b/i);
+  return { ...overall(groups, names), protocol: '', processes: [], spec, groups, ordinary: names, runs, notes };
 }
 
 /** Validates the single log to which all servers of another implementation have written. */

@@ -1,107 +1,205 @@
 /** Finds the action, its arguments and the variables in the lines of an ordinary log, and keeps account of everything else. */
 import { usageError } from '../../checker/index.ts';
-import { type Fields, isFields, isList, type Json } from '../adapters/contract.ts';
-import { nearest, suggestion } from '../compare/misfit.ts';
-import type { Call } from './actions.ts';
+import { getOrCompute, truncate } from '../../support/index.ts';
+import type { Fields, Json } from '../adapters/contract.ts';
+import { suggestion } from '../compare/misfit.ts';
+import type { Call, Signature } from './actions.ts';
+import { ACTION, Doubts, isLoggersOwn, spellingKey } from './doubts.ts';
 import type { Omissions } from './result.ts';
+import { isCollection, type Shown } from './shown.ts';
 
 export interface MappingOptions {
-  /** For `action`, a variable or a parameter: the path of its field, if that is not its name. */
+  /** For `action`, a parameter, a chosen value, a variable or a part of one: the path of its field, if that is not its name. */
   readonly field?: ReadonlyMap<string, string> | undefined;
   /** For a logged name: the action of the specification, or '' if it names no action. */
   readonly action?: ReadonlyMap<string, string> | undefined;
   /** The paths of the fields that are never compared. */
   readonly ignore?: readonly string[] | undefined;
+  /** Skips the lines whose action field names no action. */
+  readonly skipOtherMessages?: boolean | undefined;
 }
 
 /** The meaning of a line. Its action may be unknown to the specification. */
 export interface Observation extends Call {
   /** The variables that the line shows, after the action. */
-  readonly seen: Fields;
+  readonly seen: readonly Shown[];
+  /** The action's arguments, up to the first one that the line omits. */
+  readonly owners: readonly Json[];
+  /** The omitted parameters that an ignored field may hold. */
+  readonly doubtful: readonly string[];
+  /** Set if the line cannot be understood. */
+  readonly problem?: string;
 }
 
-const ACTION = 'action';
-
-/** No more ignored fields than this are listed, because a log may have new keys in every line. */
+/** No more than this are listed, because a log may have new keys and messages in every line. */
 const MAX_IGNORED = 100;
+const MAX_MESSAGES = 5;
 
-/** `start_job`, `START-JOB` and `StartJob` have the same key. */
-function spellingKey(name: string): string {
-  return name.toLowerCase().replace(/[\s_.:!-]/g, '');
-}
+/** A part of a variable, such as `servers[i].term`. */
+const PART = /^(\w+)(?:\[[^[\]]+\]|\.\w+)+$/;
+const SELECTOR = /\[([^[\]]+)\]|\.(\w+)/g;
+
+const NOTHING: Observation = { action: undefined, parameters: {}, chosen: {}, seen: [], owners: [], doubtful: [] };
 
 export class Mapping {
+  readonly doubts: Doubts;
   private readonly options: MappingOptions;
   private readonly variables: readonly string[];
-  private readonly actions: ReadonlyMap<string, readonly string[]>;
-  /** The names that are read from a field of the same name. */
-  private readonly unmapped: readonly string[];
+  private readonly actions: ReadonlyMap<string, Signature>;
+  private readonly names: readonly string[];
   private readonly paths: readonly string[];
+  /** The parts of variables that `field` maps. */
+  private readonly parts: readonly string[];
+  /** The variables that are read from a field, unless a part has taken that field. */
+  private readonly wholes: readonly string[];
+  private readonly eventKey: RegExp;
   /** The paths that some line has shown a compared value for. */
   private readonly used: Set<string> = new Set();
+  private readonly seen: Set<number> = new Set();
+  /** For each action that a line has named, the parameters and chosen values that some line has shown. */
+  private readonly given: Map<string, Set<string>> = new Map();
   private readonly ignored: Set<string> = new Set();
-  private misspelt: string | undefined;
+  private readonly messages: Set<string> = new Set();
 
-  /** @param actions the parameters of each action @throws TlaError `usage` if an option names something that does not exist */
-  constructor(options: MappingOptions, variables: readonly string[], actions: ReadonlyMap<string, readonly string[]>) {
-    const names = [...new Set([ACTION, ...variables, ...[...actions.values()].flat()])];
-    for (const name of options.field?.keys() ?? [])
-      if (!names.includes(name)) throw usageError(`--field: ${name} is neither a variable nor a parameter${suggestion(name, names)}`);
-    for (const name of options.action?.values() ?? [])
-      if (name !== '' && !actions.has(name)) throw usageError(`--action: ${name} is not an action${suggestion(name, [...actions.keys()])}`);
+  /** @throws TlaError `usage` if an option names something that does not exist */
+  constructor(options: MappingOptions, variables: readonly string[], actions: ReadonlyMap<string, Signature>) {
+    const signatures = [...actions.values()];
+    const expected = [...new Set([ACTION, ...variables, ...signatures.flatMap(({ parameters }) => parameters)])];
+    const names = [...expected, ...signatures.flatMap(({ choices }) => [...choices.keys()])];
+    const mapped = [...(options.field?.keys() ?? [])];
     this.options = options;
     this.variables = variables;
     this.actions = actions;
-    this.unmapped = names.filter((name) => options.field?.has(name) !== true);
+    this.names = names;
     this.paths = [...(options.field?.values() ?? [])];
+    this.parts = mapped.filter((name) => this.isPart(name));
+    this.wholes = variables.filter((name) => !this.parts.some((part) => this.pathOf(part) === this.pathOf(name)));
+    for (const name of mapped)
+      if (!names.includes(name) && !this.isPart(name))
+        throw usageError(`--field: ${name} is neither a variable nor a parameter${suggestion(name, names)}`);
+    for (const name of options.action?.values() ?? [])
+      if (name !== '' && !actions.has(name)) throw usageError(`--action: ${name} is not an action${suggestion(name, [...actions.keys()])}`);
+    const keys = [ACTION, ...variables, ...this.parts].flatMap((name) => this.pathOf(name).match(/[\p{L}\w]+/gu) ?? []);
+    this.eventKey = new RegExp(String.raw`(?<!\w)(?:${keys.join('|')})(?:\[|["']?\s*[:=])`);
+    this.doubts = new Doubts({
+      variables,
+      actions: [...actions].flatMap(([name, { isWhole }]) => (isWhole ? [] : [name])),
+      unmapped: expected.filter((name) => !mapped.includes(name)),
+      paths: this.paths,
+      ignore: options.ignore ?? [],
+    });
   }
 
+  /** True if text that is not valid JSON has the action's field or a variable as a key. */
+  readonly mayBeEvent = (text: string): boolean => this.eventKey.test(text);
+
   read(data: Fields): Observation {
-    const fields = new Map(this.flattened(data, ''));
+    const fields = new Map<string, Json>();
+    this.flatten(data, '', fields);
     const left = new Map(fields);
-    const pick = (names: readonly string[]): Fields =>
-      Object.fromEntries(
-        names.flatMap((name) => {
-          const path = this.pathOf(name);
-          const x = fields.get(path);
-          if (x === undefined || this.options.ignore?.includes(path) === true) return [];
-          left.delete(path);
-          this.used.add(path);
-          return [[name, x]];
-        }),
-      );
-    const action = this.actionOf(pick([ACTION])[ACTION] ?? null);
-    const others = (names: readonly string[] = []): Fields => pick(names.filter((name) => name !== ACTION));
-    const observation = { action, parameters: others(this.actions.get(action ?? '')), seen: others(this.variables) };
-    for (const [path, x] of left) if (!this.ignored.has(path) && !this.isOpened(path, x)) this.ignore(path, x);
-    return observation;
+    const take = (name: string): Json | undefined => {
+      const path = this.pathOf(name);
+      if (!fields.has(path) || this.options.ignore?.includes(path) === true) return undefined;
+      left.delete(path);
+      this.used.add(path);
+      return fields.get(path);
+    };
+    const action = this.actionOf(take(ACTION) ?? null);
+    const signature = this.actions.get(action ?? '');
+    if (action !== undefined && signature === undefined && this.options.skipOtherMessages) {
+      this.messages.add(this.messages.size < MAX_MESSAGES || this.messages.has(action) ? truncate(action, 40) : '...');
+      this.doubts.skipped(action, left);
+      return NOTHING;
+    }
+    const expected = signature?.parameters ?? [];
+    const parameters = picked(expected, take);
+    const parts = [
+      ...this.parts,
+      ...[...fields.keys()].filter((key) => key.includes('[') && this.isPart(key) && !this.paths.includes(key)),
+    ];
+    const values = Object.entries(picked([...this.wholes, ...parts], take));
+    const choices = [...(signature?.choices.keys() ?? [])].filter((name) => this.isChoice(name, left));
+    const chosen = picked(choices, take);
+    const seen: Shown[] = [];
+    for (const [name, value] of values) {
+      const keys = this.keysOf(name, take);
+      if (typeof keys === 'string') return { ...NOTHING, problem: `shows ${name}, but has no field ${this.pathOf(keys)}` };
+      const variable = this.variables.indexOf(PART.exec(name)?.[1] ?? name);
+      this.seen.add(variable);
+      seen.push({ name, variable, keys, value });
+    }
+    if (action !== undefined) {
+      const given = getOrCompute(this.given, action, () => new Set());
+      for (const name of [...Object.keys(parameters), ...Object.keys(chosen)]) given.add(name);
+    }
+    const omitted = expected.filter((name) => !Object.hasOwn(parameters, name));
+    this.ignore(left);
+    if (action === undefined) this.doubts.withoutAction(left);
+    const owners = expected
+      .slice(0, omitted[0] === undefined ? undefined : expected.indexOf(omitted[0]))
+      .map((name) => parameters[name] ?? null);
+    const doubtful = this.doubts.withoutArguments(omitted, left, parameters) ? omitted : [];
+    return { action, parameters, chosen, seen, owners, doubtful };
   }
 
   /** At the end of the log: a reason to think that a field that should have been compared was not. */
   doubt(): string | undefined {
     const missing = this.paths.find((path) => !this.used.has(path));
-    return missing === undefined ? this.misspelt : `--field names ${missing}, but no line has that field where it would be compared`;
+    return missing === undefined ? this.doubts.first() : `--field names ${missing}, but no line has that field where it would be compared`;
   }
 
-  omissions(): Pick<Omissions, 'ignoredFields' | 'unseenVariables'> {
-    const unseenVariables = this.variables.filter((name) => name === ACTION || !this.used.has(this.pathOf(name)));
-    return { ignoredFields: [...this.ignored], unseenVariables };
+  omissions(): Pick<Omissions, 'ignoredFields' | 'unseenVariables' | 'unseenParameters' | 'optionalChoices' | 'skippedMessages'> {
+    const ofActions = (select: (signature: Signature, given: ReadonlySet<string>) => readonly string[]): readonly string[] =>
+      [...this.actions].flatMap(([action, signature]) => {
+        const given = this.given.get(action);
+        return given === undefined ? [] : select(signature, given).map((name) => `${name} of ${action}`);
+      });
+    return {
+      ignoredFields: [...this.ignored],
+      unseenVariables: this.variables.filter((_, i) => !this.seen.has(i)),
+      unseenParameters: ofActions(({ parameters }, given) => parameters.filter((name) => !given.has(name))),
+      optionalChoices: ofActions(({ choices }, given) => [...given].filter((name) => choices.get(name) === false)),
+      skippedMessages: [...this.messages],
+    };
   }
 
-  private pathOf(name: string): string {
+  pathOf(name: string): string {
     return this.options.field?.get(name) ?? name;
   }
 
-  /** Whether a mapped path leads into this value. */
-  private isOpened(path: string, x: Json): x is Fields | readonly Json[] {
-    return (isFields(x) || isList(x)) && this.paths.some((mapped) => mapped.startsWith(`${path}.`));
+  private isPart(name: string): boolean {
+    return this.variables.includes(PART.exec(name)?.[1] ?? '');
   }
 
-  private flattened(data: Fields | readonly Json[], prefix: string): readonly (readonly [string, Json])[] {
-    return Object.entries(data).flatMap(([key, x]) => {
+  /** A bound name such as `msg` or `time` may meet a logger's own field by chance. */
+  private isChoice(name: string, left: ReadonlyMap<string, Json>): boolean {
+    return this.options.field?.has(name) === true || (left.has(name) && (isCollection(left.get(name)) || !isLoggersOwn(name)));
+  }
+
+  /** In `f[k]`, k is a field of the line, or else a literal key. @returns the keys, or the name of a field that the line lacks */
+  private keysOf(part: string, take: (name: string) => Json | undefined): readonly Json[] | string {
+    const keys: Json[] = [];
+    if (!PART.test(part)) return keys;
+    for (const [, index = '', field] of part.matchAll(SELECTOR)) {
+      const key = field ?? take(index);
+      if (key === undefined && this.names.includes(index)) return index;
+      keys.push(key === undefined ? literal(index) : key);
+    }
+    return keys;
+  }
+
+  /** Whether a mapped path, or the field of an index, leads into this value. */
+  private isOpened(path: string, x: Json): x is Fields | readonly Json[] {
+    if (!isCollection(x)) return false;
+    return this.paths.some((mapped) => mapped.startsWith(`${path}.`)) || this.parts.some((part) => part.includes(`[${path}.`));
+  }
+
+  private flatten(data: Fields | readonly Json[], prefix: string, into: Map<string, Json>): void {
+    for (const [key, x] of Object.entries(data)) {
       const path = prefix + key;
-      return [[path, x], ...(this.isOpened(path, x) ? this.flattened(x, `${path}.`) : [])];
-    });
+      into.set(path, x);
+      if (this.isOpened(path, x)) this.flatten(x, `${path}.`, into);
+    }
   }
 
   private actionOf(x: Json): string | undefined {
@@ -110,22 +208,33 @@ export class Mapping {
     const name = this.options.action?.get(logged) ?? logged;
     if (name === '') return undefined;
     if (this.actions.has(name)) return name;
-    const alike = [...this.actions.keys()].filter((action) => spellingKey(action) === spellingKey(name));
+    const key = spellingKey(name);
+    const alike = [...this.actions.keys()].filter((action) => spellingKey(action) === key);
     return alike.length === 1 ? alike[0] : name;
   }
 
-  private ignore(path: string, x: Json): void {
-    this.ignored.add(this.ignored.size < MAX_IGNORED ? path : '...');
-    if (this.options.ignore?.includes(path) === true || this.paths.includes(path) || this.unmapped.includes(path)) return;
-    const doubt = (verb: string, name: string, at: string): void => {
-      this.misspelt ??= `the field ${path} was ignored, but ${verb} ${name}; add --field ${name}=${at} or --ignore ${path}`;
-    };
-    const key = path.slice(path.lastIndexOf('.') + 1);
-    // Short names such as `ts` and `id` resemble too much by chance.
-    const near = key.length > 3 ? nearest(key, this.unmapped) : undefined;
-    const meant = this.unmapped.find((name) => spellingKey(name) === spellingKey(key)) ?? near;
-    if (meant !== undefined) doubt('resembles', meant, path);
-    const inner = this.variables.find((name) => isFields(x) && Object.hasOwn(x, name) && this.unmapped.includes(name));
-    if (inner !== undefined) doubt('contains', inner, `${path}.${inner}`);
+  /** Records the fields that are left, and removes those whose parts are listed too. */
+  private ignore(left: Map<string, Json>): void {
+    for (const [path, x] of left) {
+      if (this.isOpened(path, x)) left.delete(path);
+      else if (this.ignored.has(path)) this.doubts.ignoredAgain(path, x);
+      else {
+        this.ignored.add(this.ignored.size < MAX_IGNORED ? path : '...');
+        this.doubts.ignored(path, x);
+      }
+    }
   }
+}
+
+function picked(names: readonly string[], take: (name: string) => Json | undefined): Fields {
+  const found: [string, Json][] = [];
+  for (const name of names) {
+    const x = name === ACTION ? undefined : take(name);
+    if (x !== undefined) found.push([name, x]);
+  }
+  return Object.fromEntries(found);
+}
+
+function literal(text: string): Json {
+  return /^-?\d+$/.test(text) ? Number(text) : text.replace(/^"(.*)"$/, '$1');
 }

@@ -36,6 +36,10 @@ export interface Unexplained {
   readonly violated?: Pick<Violation, 'kind' | 'name'>;
   /** Set if the line follows a rule that has since changed, and may come from a release with that rule. It describes the rule. */
   readonly earlierRule?: string | undefined;
+  /** In merged logs, the other files' lines that could come next by their time, and do not fit either. */
+  readonly others?: readonly Unexplained[];
+  /** Set if the cause may be an ignored field. It names the option to use. */
+  readonly advice?: string;
 }
 
 /** A line that the specification does not understand, or that cannot be checked. It is not evidence of a bug in the server. */
@@ -62,6 +66,14 @@ export interface Omissions {
   readonly skippedLines: number;
   readonly ignoredFields: readonly string[];
   readonly unseenVariables: readonly string[];
+  /** The variables of which some line showed only a part. */
+  readonly partialVariables?: readonly string[];
+  /** Entries such as `j of Send`, for the actions that some line named. */
+  readonly unseenParameters?: readonly string[];
+  /** The logged names that only some branches of their action bind. The other branches fit any value. */
+  readonly optionalChoices?: readonly string[];
+  /** The first few messages that were skipped because they name no action. */
+  readonly skippedMessages?: readonly string[];
   /** A line without an action counts for each action that fits it. */
   readonly untakenActions: readonly string[];
 }

@@ -51,6 +51,9 @@ export class Unknown extends Error {
   }
 }
 
+/** Thrown by a search that can neither accept nor reject the logs, although another search may. */
+export class Undecided extends Unknown {}
+
 /** Runs a validation. The logs are explained if it throws none of the errors above. */
 export function outcomeOf(validate: () => void): Pick<ValidationResult, 'verdict' | 'message' | 'at' | 'unknown'> {
   try {

@@ -52,7 +52,8 @@ describe('the report', () => {
       'Skipped: 1 line with neither an action nor a variable. Ignored fields: message, ts, trace. Variables that no line showed: waiters. Actions that no line took: Release.';
     await expectResult(validate({ log: good }), 0, text);
     await expectResult(validate({ log: good }, '--reporter', 'github', '--reporter', 'junit=j.xml', '--reporter', 'sarif=s.json'), 0, text);
-    for (const file of ['j.xml', 's.json']) expect(folder.read(file)).toContain(text);
+    expect(folder.read('j.xml')).toContain(text);
+    expect(JSON.parse(folder.read('s.json')).runs[0].results).toEqual([]);
   });
 
   it('every reporter shows the unexplained line and its false guard', async () => {
@@ -112,7 +113,7 @@ describe('names and fields', () => {
     [[{ ...ask, trace: 1, groups: [] }], '', 0, 'Ignored fields: trace, groups.'],
     [[grant], '', 20, ''],
     [[grant], '--unlogged 1', 0, 'Up to 1 unlogged step may precede each line.'],
-    [[grant], '--unlogged 1 --max-states 2', 21, 'more than 2 possible states'],
+    [[grant, grant], '--unlogged 1 --max-states 2', 21, 'more than 2 possible states, which differ in waiters'],
   ])('the log %j with "%s" exits with %i', (log, options, code, text) =>
     expectResult(validate({ log }, ...options.split(' ').filter(Boolean)), code, text),
   );
@@ -142,7 +143,7 @@ describe('the file', () => {
     ['a truncated last line', `${first}\n${second.slice(0, 12)}`, 0, 'log.jsonl:2: this line is skipped, because it was cut off'],
     ['a truncated line in the middle', `${second.slice(0, 12)}\n${first}\n`, 1, 'log.jsonl:1: this line is not a JSON object'],
     ['a line of text', `starting\n${first}\n`, 0, 'Skipped: 1 line'],
-    ['text before an event', `${first}\nINFO ${second}\n`, 1, 'log.jsonl:2: this line is not a JSON object'],
+    ['text before an event', `${first}\nINFO ${second}\n`, 0, '2 lines'],
     ['no lines', '\n', 21, 'is empty'],
   ])('a log with %s', (_, log, code, text) => expectResult(validate({ log }), code, text));
 

@@ -1,4 +1,5 @@
 /** Compiles logic, conditionals, names and calls. Each handler emits any statements first, and returns an expression without side effects. */
+
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import { type Arg, bodyOf, type Callee, type OpSym, type X, type XOf } from '../../semantics/ir.ts';
@@ -17,6 +18,7 @@ import { bindArgs, unfold } from '../generator/names.ts';
 import { outlined } from '../generator/outline.ts';
 import { isShared, pathOf, readVariable } from '../generator/state.ts';
 import { NATIVES } from '../natives/natives.ts';
+import { hosted } from '../natives/support.ts';
 import { rememberedCall } from '../passes/pure-calls.ts';
 import { Source } from '../runtime/reads.ts';
 import { attempt } from '../runtime/tentative.ts';
@@ -178,7 +180,7 @@ function genCallee(g: Gen, op: Callee, args: readonly Arg[], env: Env | undefine
     throw new Error(`internal: operator parameter ${op.name} is not bound`);
   }
   if (op.native !== undefined) {
-    const native = NATIVES[op.native];
+    const native = op.host === undefined ? NATIVES[op.native] : hosted(op.host);
     if (native === undefined) throw g.unsupported(`Operator ${op.name} of module ${op.module}`, x.loc);
     return native(g, args.slice(op.instanceParams), ctx, x.loc);
   }

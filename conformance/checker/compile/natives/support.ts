@@ -76,6 +76,14 @@ export function library(f: (heap: Heap, ...args: number[]) => number | boolean, 
   };
 }
 
+/** Like `library`, for `OpSym.host`. */
+export function hosted(f: (...values: number[]) => number): Native {
+  return (g, args, ctx, loc) => {
+    const values = args.map((_, i) => g.tmpJs(ctx, g.any(value(args, i), ctx)));
+    return { js: g.at(loc, `${g.shared(f)}(${values.join(', ')})`), rep: 'id', lazy: true };
+  };
+}
+
 /** All permutations of a list of values. */
 export function orders(heap: Heap, values: readonly number[]): number[][] {
   const { maxPowerSet } = Heap.thresholdsOf(heap);

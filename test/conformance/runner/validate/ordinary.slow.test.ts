@@ -144,7 +144,7 @@ it('the verdict and the first bad line of a generated log are the same as in a b
     const config = `SPECIFICATION Spec CONSTANT Worker = {a, b} CONSTRAINT Small ${hasInvariant ? 'INVARIANT Calm' : ''}`;
     const files = { spec: { path: 'Pool.tla', text: POOL }, config: { path: 'Pool.cfg', text: config }, read: () => undefined };
     const text = lines.map((line) => JSON.stringify(isMapped ? disguised({ ...line, ts: 1.7e18 }) : line));
-    const { verdict, at } = new OrdinaryLog(files, { name: 'log', lines: text }, 0, options).run();
+    const { verdict, at } = new OrdinaryLog(files, [{ name: 'log', lines: text }], 0, options).run();
     const found = at === undefined ? verdict : `${at.violated === undefined ? verdict : 'violated'} ${at.line}`;
     expect(found).toBe(oracle(lines, unlogged, hasInvariant));
     verdicts.add(found.replace(/ .*/, ''));

@@ -1,0 +1,21 @@
+/** A line of an ordinary log, as the searches see it. */
+import type { Observation } from './mapping.ts';
+import { Unknown } from './stops.ts';
+
+/** A line that has something to compare. */
+export interface Entry extends Observation {
+  readonly file: string;
+  readonly line: number;
+  /** In nanoseconds. It is 0 if the run has only one file. */
+  readonly time: bigint;
+  /** True if the line shows the initial state. */
+  readonly isStart: boolean;
+}
+
+export function byTime(a: { readonly entry: Entry }, b: { readonly entry: Entry }): number {
+  return Number(a.entry.time - b.entry.time);
+}
+
+export function unknownAt({ file, line }: Pick<Entry, 'file' | 'line'>, why: string, event?: string): Unknown {
+  return new Unknown({ file, line, event }, why);
+}

@@ -1,0 +1,141 @@
+/** Finds the steps of an unchanged specification that fit a line of an ordinary log. Each pass over the logs has its own evaluator. */
+import { TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
+import { Actions, type CallStep, type Signature } from './actions.ts';
+import { Checks } from './checks.ts';
+import { type Entry, unknownAt } from './entry.ts';
+import { matches, toJson } from './json.ts';
+import { Mapping, type MappingOptions } from './mapping.ts';
+import type { Omissions } from './result.ts';
+import { type Mismatch, ShownValues } from './shown.ts';
+import { modelOf, type SpecificationFiles, type State } from './specification.ts';
+import { LIMITS, type Limits, nextRenewal, OutOfBounds } from './stops.ts';
+
+export type EvaluatorOptions = MappingOptions & Partial<Pick<Limits, 'garbage' | 'values'>>;
+
+/** Unused values are also discarded at this size of the heap, because each version of a growing set is one large value. */
+const GARBAGE_BYTES = 2 ** 28;
+
+export class Evaluator {
+  readonly files: SpecificationFiles;
+  readonly mapping: Mapping;
+  readonly variables: readonly string[];
+  readonly signatures: ReadonlyMap<string, Signature>;
+  readonly initName: string;
+  actions: Actions;
+  checks: Checks;
+  private readonly options: EvaluatorOptions;
+  private readonly shown: ShownValues = new ShownValues();
+  private readonly unrelated: Set<string> = new Set();
+  /** The actions with a step that matched a line. */
+  private readonly taken: Set<string> = new Set();
+  private initial: State = [];
+  private renewAt: number;
+  private renewAtBytes: number = GARBAGE_BYTES;
+
+  /** @throws TlaError if the specification or an option is invalid */
+  constructor(files: SpecificationFiles, options: EvaluatorOptions) {
+    this.files = files;
+    this.options = options;
+    [this.actions, this.checks] = this.load();
+    const { model, signatures } = this.actions;
+    const start: Signature = { parameters: [], choices: new Map(), isWhole: true };
+    this.signatures = signatures;
+    this.initName = model.init?.name ?? '';
+    this.variables = model.module.variables.map(({ name }) => name);
+    this.mapping = new Mapping(options, this.variables, new Map([[this.initName, start], ...signatures]));
+    this.renewAt = model.heap.count + (options.garbage ?? LIMITS.garbage);
+  }
+
+  /** Returns the initial states, or more than `limit` of them. @throws OutOfBounds */
+  initialStates(limit: number): readonly State[] {
+    const { model, analysis } = this.actions;
+    if ([model.init, model.next].some((part) => part !== undefined && analysis.dependsOnRun(part.x)))
+      throw new OutOfBounds('the steps of the specification cannot be listed, because they depend on random operators or on TLCGet');
+    const states = this.actions.initial(limit);
+    if (states[0] === undefined) throw new OutOfBounds('the specification has no initial state');
+    this.initial = states[0];
+    return states;
+  }
+
+  /** The steps that a line's action allows. A line without an action may also show an unchanged state. @throws Unknown */
+  steps(entry: Entry, state: State): readonly CallStep[] {
+    const stay: CallStep = { state, branch: undefined, args: [] };
+    if (entry.isStart) return [stay];
+    try {
+      const steps = this.actions.steps(entry, state);
+      return entry.action === undefined ? [stay, ...steps] : steps;
+    } catch (error) {
+      if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
+      throw unknownAt(entry, `cannot be checked, because the specification fails: ${error.message}`);
+    }
+  }
+
+  /** The states to which a line can lead. @throws Unknown */
+  after(entry: Entry, state: State): readonly State[] {
+    const fitting = this.steps(entry, state).filter((step) => this.mismatches(entry, step).length === 0);
+    for (const { branch } of fitting) {
+      for (const { name } of branch?.actions ?? []) this.taken.add(name);
+      if (entry.action !== undefined) for (const name of branch?.alongside ?? []) this.taken.add(name);
+    }
+    return fitting.map((step) => step.state);
+  }
+
+  /** Compares the logged arguments and variables with a step. */
+  mismatches({ parameters, seen, owners }: Entry, { state, args }: CallStep): readonly Mismatch[] {
+    const { heap } = this.actions.model;
+    const found: Mismatch[] = [];
+    Object.entries(parameters).forEach(([name, log], i) => {
+      if (!matches(heap, log, args[i] ?? 0)) found.push({ name, log, value: args[i] });
+    });
+    for (const shown of seen) {
+      const mismatch = this.shown.mismatch(heap, shown, owners, state, this.initial);
+      if (mismatch !== undefined) found.push(mismatch);
+    }
+    return found;
+  }
+
+  /** Tells the mapping which arguments a line may have omitted, so that it can recognize them in ignored fields. */
+  sampleArguments({ action, doubtful }: Entry, state: State): void {
+    const { actions, mapping } = this;
+    for (const name of doubtful)
+      for (const value of actions.argumentsOf(action, name, state, mapping.doubts.suspects(name)))
+        mapping.doubts.possibleArgument(name, toJson(actions.model.heap, value));
+  }
+
+  omissions(): Omit<Omissions, 'skippedLines'> {
+    const { mapping, shown } = this;
+    const own = mapping.omissions();
+    return {
+      ...own,
+      ignoredFields: [...new Set([...own.ignoredFields, ...[...this.unrelated].map((name) => mapping.pathOf(name))])],
+      partialVariables: this.variables.filter((_, i) => shown.partial.has(i)),
+      untakenActions: this.actions.except(this.taken),
+    };
+  }
+
+  get hasGarbage(): boolean {
+    const { heap } = this.actions.model;
+    return heap.count > this.renewAt || heap.bytes() > this.renewAtBytes;
+  }
+
+  /** Copies these states to a fresh heap, so that unused values are freed. @returns the copy of each @throws OutOfBounds */
+  renew(states: readonly State[]): (state: State) => State {
+    const packer = new ValuePacker(this.actions.model.heap);
+    const packed = new Map([this.initial, ...states].map((state) => [state, state.map((value) => packer.add(value))]));
+    [this.actions, this.checks] = this.load();
+    const { heap } = this.actions.model;
+    const find = unpackValues(heap, packer.packed());
+    const copyOf = (state: State): State => packed.get(state)?.map(find) ?? [];
+    this.initial = copyOf(this.initial);
+    this.renewAt = nextRenewal(heap.count, { ...LIMITS, ...this.options });
+    this.renewAtBytes = Math.max(GARBAGE_BYTES, 2 * heap.bytes());
+    return copyOf;
+  }
+
+  private load(): readonly [Actions, Checks] {
+    const model = modelOf(this.files, new Set());
+    // Every heap must order names alike, because values move between them.
+    model.heap.sealNames();
+    return [new Actions(model, this.unrelated), new Checks(model, this.files.config)];
+  }
+}

@@ -1,0 +1,111 @@
+/** One pass of a search over ordinary logs, with the counts for its report. */
+import type { Entry } from './entry.ts';
+import { Evaluator, type EvaluatorOptions } from './evaluator.ts';
+import type { LogSource } from './lines.ts';
+import type { ValidationResult } from './result.ts';
+import type { SpecificationFiles, State } from './specification.ts';
+import { OutOfBounds, outcomeOf, Undecided } from './stops.ts';
+import { Timeline, type TimeOptions } from './timeline.ts';
+
+export interface PassOptions extends EvaluatorOptions, TimeOptions {
+  /** The number of steps that may be missing before each line. */
+  readonly unlogged?: number | undefined;
+  /** A full search stops if there are more candidates. */
+  readonly maxStates?: number | undefined;
+}
+
+export const MAX_CANDIDATES = 10_000;
+
+export interface PassResult extends ValidationResult {
+  /** True if another kind of search may still decide. */
+  readonly isUndecided: boolean;
+  /** The most candidates after any line. */
+  readonly widest: number;
+}
+
+export class Pass {
+  readonly evaluator: Evaluator;
+  readonly timeline: Timeline;
+  readonly unlogged: number;
+  readonly maxStates: number;
+  readonly isMerged: boolean;
+  /** The number of explained lines. */
+  events = 0;
+  widest = 0;
+  private readonly onProgress: (events: number) => boolean;
+  private readonly counts: Map<string, number> = new Map();
+  /** The last line of each file that has been tried, and that has fitted. */
+  private readonly tried: Map<string, number> = new Map();
+  private readonly fitted: Map<string, number> = new Map();
+
+  constructor(files: SpecificationFiles, logs: readonly LogSource[], options: PassOptions, onProgress: (events: number) => boolean) {
+    this.evaluator = new Evaluator(files, options);
+    this.timeline = new Timeline(logs, this.evaluator, options);
+    this.unlogged = options.unlogged ?? 0;
+    this.maxStates = options.maxStates ?? MAX_CANDIDATES;
+    this.isMerged = logs.length > 1;
+    this.onProgress = onProgress;
+  }
+
+  /** @throws OutOfBounds if the user has interrupted the check */
+  reportProgress(): void {
+    if (this.onProgress(this.events)) throw new OutOfBounds('the check was interrupted');
+  }
+
+  /** The states to which a line can lead. @throws Unknown */
+  after(entry: Entry, state: State): readonly State[] {
+    const { action = '(not named)' } = entry;
+    const states = this.evaluator.after(entry, state);
+    const isFirstFit = states.length > 0 && advanced(this.fitted, entry);
+    if (advanced(this.tried, entry) || isFirstFit) this.evaluator.sampleArguments(entry, state);
+    if (isFirstFit) this.counts.set(action, (this.counts.get(action) ?? 0) + 1);
+    return states;
+  }
+
+  resultOf(search: () => void): PassResult {
+    const { evaluator, timeline } = this;
+    let isUndecided = false;
+    const outcome = outcomeOf(() => {
+      try {
+        search();
+      } catch (error) {
+        isUndecided = error instanceof Undecided;
+        throw error;
+      } finally {
+        timeline.close();
+      }
+      this.requireNoDoubt();
+    });
+    const doubt = evaluator.mapping.doubts.first();
+    return {
+      ...outcome,
+      at: outcome.at && doubt !== undefined ? { ...outcome.at, advice: doubt } : outcome.at,
+      isUndecided,
+      widest: this.widest,
+      events: this.events,
+      actions: this.counts,
+      omissions: { ...evaluator.omissions(), skippedLines: timeline.skippedLines },
+      properties: { ...evaluator.checks.summary(), isOnlyBehaviour: true },
+    };
+  }
+
+  private requireNoDoubt(): void {
+    const { mapping } = this.evaluator;
+    const [idle] = this.timeline.idle;
+    if (idle !== undefined) {
+      const advice = mapping.doubts.first() ?? '--field maps other field names';
+      throw new OutOfBounds(
+        `nothing was compared${this.isMerged ? ` in ${idle}` : ''}, because no line has an action or a variable; ${advice}`,
+      );
+    }
+    const doubt = mapping.doubt();
+    if (doubt !== undefined) throw new OutOfBounds(doubt);
+  }
+}
+
+/** Records a line if it is beyond the last one of its file. @returns true if it is */
+function advanced(last: Map<string, number>, { file, line }: Entry): boolean {
+  if (line <= (last.get(file) ?? 0)) return false;
+  last.set(file, line);
+  return true;
+}

@@ -1,0 +1,63 @@
+/** Says why no step fits a line of an ordinary log, by the closest step or by the false guards. */
+import { orUndefined } from '../../checker/index.ts';
+import { counted, oneLine } from '../../support/index.ts';
+import type { CallStep } from './actions.ts';
+import type { Entry } from './entry.ts';
+import type { Evaluator } from './evaluator.ts';
+import type { Unexplained } from './result.ts';
+import type { Mismatch } from './shown.ts';
+import type { State } from './specification.ts';
+import { Stuck } from './stops.ts';
+
+/** A line that fits none of the states before it. */
+export interface Blocked {
+  readonly entry: Entry;
+  readonly states: readonly State[];
+}
+
+/**
+ * A wrong line also blocks the servers that wait for its message, and their clocks may be behind. So the report starts with a line that
+ * does not seem to wait for another one, and then shows the others. @param blocked the lines that may come next, oldest first
+ */
+export function rejection(evaluator: Evaluator, blocked: readonly Blocked[]): Stuck {
+  const ranked = blocked.map((one) => {
+    const { at, lacksChoice } = reasonOf(evaluator, one);
+    const peers = one.entry.owners.slice(1);
+    const namesAnother = blocked.some((other) => other !== one && peers.includes(other.entry.owners[0] ?? null));
+    return { at, rank: 2 * Number(lacksChoice) + Number(namesAnother) };
+  });
+  const [first, ...others] = ranked.sort((a, b) => a.rank - b.rank).map(({ at }) => at);
+  if (first === undefined) throw new Error('internal: the search is stuck without a line');
+  return new Stuck(others.length === 0 ? first : { ...first, others }, 'no step');
+}
+
+function reasonOf(evaluator: Evaluator, { entry, states }: Blocked): { readonly at: Unexplained; readonly lacksChoice: boolean } {
+  const { actions } = evaluator;
+  const where = states.length === 1 ? 'here' : `in any of ${counted(states.length, 'possible state')}`;
+  const compared = (stepsFrom: (state: State) => readonly CallStep[]): readonly (readonly Mismatch[])[] =>
+    states.flatMap((state) => stepsFrom(state).map((step) => evaluator.mismatches(entry, step))).sort((a, b) => a.length - b.length);
+  const differencesOf = (found: readonly Mismatch[] = []): Unexplained['differences'] =>
+    found.map(({ name, log, value }) => ({
+      variable: name,
+      log,
+      spec: value === undefined ? undefined : actions.model.heap.toText(value),
+    }));
+  const hasArguments = (found: readonly Mismatch[]): boolean => found.every(({ name }) => !Object.hasOwn(entry.parameters, name));
+  const closest = compared((state) => evaluator.steps(entry, state)).find(hasArguments);
+  if (closest !== undefined) {
+    const message = `no step fits this line ${where}, and the closest one disagrees on ${closest.map(({ name }) => name).join(', ')}`;
+    return { at: unexplained(entry, message, { differences: differencesOf(closest) }), lacksChoice: false };
+  }
+  const { guards, impossible } = actions.refusal(entry, states);
+  const isOfArguments = guards.length === 0 || impossible.some((name) => Object.hasOwn(entry.parameters, name));
+  const [other] = isOfArguments ? compared((state) => orUndefined(() => actions.steps(entry, state, {})) ?? []) : [];
+  const message = `the specification does not allow this action ${isOfArguments ? 'with these arguments ' : ''}${where}`;
+  return { at: unexplained(entry, message, { differences: differencesOf(other), guards }), lacksChoice: impossible.length > 0 };
+}
+
+export function unexplained(entry: Entry, message: string, more: Partial<Unexplained>): Unexplained {
+  const { action = 'a step', parameters, chosen, file, line } = entry;
+  const args = Object.entries({ ...parameters, ...chosen }).map(([name, x]) => `${name} = ${JSON.stringify(x)}`);
+  const text = oneLine(args.length === 0 ? action : `${action}(${args.join(', ')})`);
+  return { file, line, group: 0, process: '', action: text, message, differences: [], guards: [], ...more };
+}

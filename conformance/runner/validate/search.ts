@@ -1,0 +1,185 @@
+/**
+ * Searches for the behaviours that explain ordinary logs. A line need not determine its step, and the lines of several files need not have
+ * one order. So after n lines, the search has candidates: the cuts and states in which a behaviour that explains n lines can end.
+ *
+ * The full search keeps all candidates. A beam search keeps only the most likely ones, so it can find a behaviour but never rule one out.
+ */
+import { groupBy, grouped } from '../../support/index.ts';
+import { propertyTitle } from '../project/properties.ts';
+import type { Violated } from './checks.ts';
+import { type Entry, unknownAt } from './entry.ts';
+import type { Evaluator } from './evaluator.ts';
+import type { Pass } from './pass.ts';
+import { rejection, unexplained } from './rejection.ts';
+import type { State } from './specification.ts';
+import { Stuck, Undecided } from './stops.ts';
+import type { Advance, Cut } from './timeline.ts';
+
+export interface Beam {
+  readonly width: number;
+  /** Takes only the oldest line that fits, which leaves the whole width to different states. */
+  readonly keepsOrder: boolean;
+}
+
+type Place = Pick<Entry, 'file' | 'line'>;
+
+interface Candidate {
+  readonly cut: Cut;
+  readonly state: State;
+  /** True if some behaviour that ends here satisfies all properties. */
+  readonly isClean: boolean;
+  /** Set if some behaviour that ends here violates a property. `at` is the line that was being explained then, unless it was the start. */
+  readonly violation: { readonly property: Violated; readonly at: Entry | undefined } | undefined;
+}
+
+/** Candidates by their cuts and states, with the most likely first. */
+type Candidates = Map<string, Candidate>;
+
+export class Search {
+  private readonly pass: Pass;
+  private readonly evaluator: Evaluator;
+  private readonly beam: Beam | undefined;
+  private readonly firstLine: Place;
+  private candidates: readonly Candidate[] = [];
+
+  constructor(pass: Pass, beam?: Beam) {
+    this.pass = pass;
+    this.evaluator = pass.evaluator;
+    this.beam = beam;
+    this.firstLine = { file: pass.timeline.logs[0]?.name ?? '', line: 1 };
+  }
+
+  /** Returns if the logs are explained. @throws Stuck, Unknown, Undecided, OutOfBounds */
+  run(): void {
+    const { evaluator } = this;
+    this.start();
+    while (this.takeLine()) {
+      this.pass.events += 1;
+      this.pass.reportProgress();
+      if (!evaluator.hasGarbage) continue;
+      const copyOf = evaluator.renew(this.candidates.map(({ state }) => state));
+      this.candidates = this.candidates.map((one) => ({ ...one, state: copyOf(one.state) }));
+    }
+    const violation = this.candidates.find((one) => one.violation !== undefined)?.violation;
+    if (violation === undefined || this.pass.events === 0) return;
+    const advice = this.pass.isMerged ? 'log more variables, or make the order of these lines certain' : 'log more variables';
+    const why = `violates ${propertyTitle(violation.property)} in some of the behaviours that explain the log, but not in all; ${advice}`;
+    throw unknownAt(violation.at ?? this.firstLine, why);
+  }
+
+  private start(): void {
+    const { evaluator, pass } = this;
+    const cut = pass.timeline.start();
+    const all: Candidates = new Map();
+    for (const state of evaluator.initialStates(pass.maxStates)) {
+      const property = evaluator.checks.atStart(state);
+      this.add(all, { cut, state, isClean: property === undefined, violation: property && { property, at: undefined } }, this.firstLine);
+    }
+    this.candidates = [...all.values()];
+  }
+
+  /** @returns false at the end of the logs */
+  private takeLine(): boolean {
+    const { beam, pass } = this;
+    const [oldest] = pass.timeline.advances(this.candidates[0]?.cut ?? []);
+    if (oldest === undefined) return false;
+    const before = oldest.entry.isStart ? this.candidates : this.afterUnlogged(oldest.entry);
+    const after: Candidates = new Map();
+    for (const from of before) {
+      for (const advance of pass.timeline.advances(from.cut)) if (this.extend(from, advance, after) && beam?.keepsOrder) break;
+      if (beam !== undefined && after.size >= beam.width) break;
+    }
+    const all = [...after.values()];
+    const [first] = all;
+    if (first === undefined && beam !== undefined) throw new Undecided({ ...placeOf(oldest.entry), event: undefined }, 'ends the beam');
+    if (first === undefined) throw this.stuck(before);
+    if (first.violation !== undefined && !all.some(({ isClean }) => isClean)) {
+      const { property: violated, at = oldest.entry } = first.violation;
+      const message = `${propertyTitle(violated)} is violated at or before this line, and no behaviour explains the log without a violation`;
+      throw new Stuck(unexplained(pass.isMerged ? at : oldest.entry, message, { violated }), 'violation');
+    }
+    pass.widest = Math.max(pass.widest, all.length);
+    this.candidates = all.slice(0, beam?.width);
+    return true;
+  }
+
+  /** Adds the candidates to which a line leads. @returns false if there are none */
+  private extend(from: Candidate, { entry, cut }: Advance, after: Candidates): boolean {
+    const states = this.pass.after(entry, from.state);
+    let fits = false;
+    for (const state of this.beam === undefined ? states : likelyFirst(states, from.state)) {
+      const candidate = { ...(state === from.state ? from : this.moved(from, state, entry)), cut };
+      if (this.beam !== undefined && !candidate.isClean) continue;
+      this.add(after, candidate, entry);
+      fits = true;
+    }
+    return fits;
+  }
+
+  /** Returns the candidates together with all states that unlogged steps reach from them. */
+  private afterUnlogged(next: Entry): readonly Candidate[] {
+    const { unlogged, maxStates } = this.pass;
+    if (unlogged === 0) return this.candidates;
+    const anyStep: Entry = { ...next, action: undefined, parameters: {}, chosen: {} };
+    const all: Candidates = new Map();
+    let level = this.candidates.filter((one) => this.add(all, one, next));
+    for (let depth = 0; depth < unlogged && level.length > 0; depth++) {
+      level = level.flatMap((from) => {
+        const steps = all.size > maxStates ? [] : this.evaluator.steps(anyStep, from.state).filter(({ state }) => state !== from.state);
+        return steps.map(({ state }) => this.moved(from, state, next)).filter((one) => this.add(all, one, next));
+      });
+    }
+    return [...all.values()];
+  }
+
+  private moved({ cut, state: before, isClean, violation }: Candidate, state: State, at: Entry): Candidate {
+    const property = isClean ? this.evaluator.checks.atStep(before, state) : undefined;
+    return { cut, state, isClean: isClean && property === undefined, violation: violation ?? (property && { property, at }) };
+  }
+
+  /** Merges a candidate into a set. Returns true if it adds anything. @throws Unknown, Undecided */
+  private add(all: Candidates, candidate: Candidate, at: Place): boolean {
+    const { cut, state } = candidate;
+    const { error } = this.evaluator.checks;
+    const key = `${keyOf(cut)} ${state}`;
+    const known = all.get(key);
+    const isClean = candidate.isClean || known?.isClean === true;
+    const violation = known?.violation ?? candidate.violation;
+    all.set(key, { cut, state, isClean, violation });
+    if (error !== undefined) throw unknownAt(at, `cannot be checked, because ${error}`);
+    if (all.size > this.pass.maxStates && this.beam === undefined)
+      throw new Undecided({ ...placeOf(at), event: undefined }, this.tooMany([...all.values()]));
+    return known === undefined || isClean !== known.isClean || violation !== known.violation;
+  }
+
+  /** Names what the candidates differ in, because that is what the log should show. */
+  private tooMany(all: readonly Candidate[]): string {
+    const groups = [...groupBy(all, ({ cut }) => keyOf(cut)).values()];
+    const open = this.evaluator.variables.filter((_, i) => groups.some((same) => same.some(({ state }) => state[i] !== same[0].state[i])));
+    const causes = [...open, ...(groups.length > 1 ? ['the order of the lines within --skew'] : [])];
+    const advice = open.length > 0 ? 'log these variables or the arguments and choices that set them, or raise' : 'raise';
+    return `leaves more than ${grouped(this.pass.maxStates)} possible states, which differ in ${causes.join(', ')}; ${advice} --max-states`;
+  }
+
+  /** No order gets further, so the report describes the order that is closest to the logged times. */
+  private stuck(before: readonly Candidate[]): Stuck {
+    const cut = before[0]?.cut ?? [];
+    const states = before.filter((one) => keyOf(one.cut) === keyOf(cut)).map(({ state }) => state);
+    const blocked = this.pass.timeline.advances(cut).map(({ entry }) => ({ entry, states }));
+    return rejection(this.evaluator, blocked);
+  }
+}
+
+function keyOf(cut: Cut): string {
+  return cut.map(({ index }) => index).join();
+}
+
+function placeOf({ file, line }: Place): Place {
+  return { file, line };
+}
+
+/** Programs mostly log steps that change something, and mostly handle the newest entry or message, which tends to be listed last. */
+function likelyFirst(states: readonly State[], from: State): readonly State[] {
+  const changes = (state: State): number => state.filter((value, i) => value !== from[i]).length;
+  return states.toReversed().sort((a, b) => changes(b) - changes(a));
+}
