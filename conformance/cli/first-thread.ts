@@ -26,7 +26,7 @@ const MIN_HEAP = 2 ** 30;
  * @param room the heap limit in bytes
  */
 export function placeFor([name = '-', ...rest]: readonly string[], room: number): 'here' | 'tried' | 'thread' {
-  // Help needs no worker, and `init` only writes a few files.
+  // Help needs no worker, and `init` reads answers from the terminal and runs its trials in other threads.
   if (name.startsWith('-') || name === 'init' || (rest.length === 1 && (rest[0] === '--help' || rest[0] === '-h'))) return 'here';
   const isOneWorker = (word: string, i: number): boolean => word === '--workers=1' || (word === '--workers' && rest[i + 1] === '1');
   const reads = rest.every((word, i) => !word.startsWith('-') || isOneWorker(word, i) || RESTARTABLE_OPTIONS.has(word.replace(/=.*/s, '')));

@@ -35,7 +35,7 @@ export {
 export { type ConfigModel, type Counts, configModel, type Expected, expectedResult } from './project/config-model.ts';
 export { bindingsAmong, bindingsBelow, type FoundBinding, repositoryFiles } from './project/find-bindings.ts';
 export { BINDING_FILES, bindingFileIn, isInLockstep, isUserProject, packageRoot, typedPath } from './project/folder.ts';
-export { modelsBelow } from './project/folder-models.ts';
+export { modelsBelow, modulesBelow, NOT_SEARCHED } from './project/folder-models.ts';
 export { loadInputs, modelInputs, readsData } from './project/inputs.ts';
 export {
   entriesOf,

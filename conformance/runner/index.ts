@@ -98,7 +98,8 @@ export {
   vacuityOf,
 } from './project/claim.ts';
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
-export { commentsOf, expectationText, isDirective, type Mark } from './project/expectation.ts';
+export { commentsOf, expectationText, expectText, isDirective, type Mark } from './project/expectation.ts';
+export { type Limits, limitsText } from './project/limits.ts';
 export { hasOverrides, type Overrides, refuseMisspelledOverrides } from './project/overrides.ts';
 export { Properties, propertyTitle, uncheckedProperties } from './project/properties.ts';
 export { boundsText, namedSubject, type Subject, settingsOf, subjectOf } from './project/subject.ts';

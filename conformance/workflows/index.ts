@@ -1,7 +1,9 @@
 /** The commands and test helpers that combine the other folders. */
 export { type FolderPlan, judgeVacuity, planFolder, runFolder } from './check/folder.ts';
 export { checkFolderJob, errorRow, type FolderJob, type Row } from './check/folder-job.ts';
+export { simulationWords } from './check/limited.ts';
 export { withInnerNames } from './check/names.ts';
+export { type Parsed, parseEach } from './check/parse.ts';
 export { type CheckFlags, type CheckTask, pickFlags, seededCommand, TLC_PORT } from './check/question.ts';
 export { checkTask, taskInputs } from './check/task.ts';
 export { vacuityProblem } from './check/vacuity.ts';
@@ -28,11 +30,17 @@ export {
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
 export { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from './crosscheck/models-node.ts';
 export { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from './crosscheck/run.ts';
+export { saveConfig } from './first-run/config-edits.ts';
+export { type ExistingTools, existingTools, type Mention } from './first-run/existing-tools.ts';
+export { parseTargets } from './first-run/parse-targets.ts';
+export { type Obstacle, PROPOSAL_KINDS, type Proposal, type TrialContext } from './first-run/proposals.ts';
+export { type Trial, type TrialHost, tryModels, withProposals } from './first-run/trials.ts';
 export { projectFrom } from './init/from-spec.ts';
 export { LANGUAGES, type Language, libraryFor } from './init/language.ts';
 export { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from './init/project.ts';
 export { raftProject } from './init/raft.ts';
-export { workflowFor } from './init/workflow.ts';
+export { survey } from './init/survey.ts';
+export { addParseRows, PATH as WORKFLOW_PATH, workflowFor } from './init/workflow.ts';
 export type { CheckChange } from './review/checks-node.ts';
 export type { StepOutcome } from './review/examples-node.ts';
 export type { ModelChange, ModelReview } from './review/job.ts';

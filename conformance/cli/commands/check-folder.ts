@@ -16,6 +16,7 @@ import {
   planFolder,
   type Row,
   runFolder,
+  simulationWords,
 } from '../../workflows/index.ts';
 import { type FolderRun, folderDocument, folderExit, folderReport, folderText } from '../print/check-folder.ts';
 import { pageStyle } from '../print/layout.ts';
@@ -26,6 +27,8 @@ import { beginShare } from '../shared/shards.ts';
 
 /** The options of `check` that apply to each model of a folder. */
 const FOR_EACH_MODEL = ['maxStates', 'maxDepth', 'deadlock', 'seed', 'library', 'skipJava', 'allowIo', 'failOnVacuity', 'audit'] as const;
+/** A check of a single model refuses these together with `--simulate`. */
+const FOR_A_SEARCH: readonly string[] = ['maxStates', 'maxDepth', 'failOnVacuity'];
 /** The options that apply to the run as a whole. All other options are refused. */
 const FOR_THE_RUN = ['workers', 'memory', 'timeLimit', 'include', 'cache', 'shard', 'json', 'reporter', 'report', 'quiet'];
 
@@ -69,19 +72,26 @@ function refuseForFolder(cwd: string, folder: string, given: readonly Option[], 
 }
 
 function jobMaker(cwd: string, given: readonly Option[], { cache, ...all }: CheckFlags): (model: ConfigModel) => FolderJob {
-  const words = given.flatMap((option) => {
-    const { long = '', required } = option;
-    const name = FOR_EACH_MODEL.find((one) => one === option.attributeName());
-    if (name === undefined) return [];
-    return required ? [all[name]].flat().flatMap((value) => [long, String(value)]) : [long];
-  });
+  const wordsFor = ({ limits }: ConfigModel): readonly string[] =>
+    given.flatMap((option) => {
+      const { long = '', required } = option;
+      const name = FOR_EACH_MODEL.find((one) => one === option.attributeName());
+      if (name === undefined || (limits.simulate !== undefined && FOR_A_SEARCH.includes(name))) return [];
+      return required ? [all[name]].flat().flatMap((value) => [long, String(value)]) : [long];
+    });
   // The seed is fixed, so that a model with random choices gives the same result in every run.
   const flags: CheckFlags = { engine: 'embedded', workers: 1, deadlock: true, seed: 0, ...pickFlags(all, FOR_EACH_MODEL) };
   const typed = (path: string): string => (path.startsWith('-') ? `./${path}` : path);
-  return (model) => ({ cwd, model, flags, cache, argv: ['check', typed(model.spec), '--config', typed(model.config), ...words] });
+  return (model) => ({
+    cwd,
+    model,
+    flags,
+    cache,
+    argv: ['check', typed(model.spec), '--config', typed(model.config), ...simulationWords(model), ...wordsFor(model)],
+  });
 }
 
-async function runJobs({ io }: Host, jobs: readonly FolderJob[], threads: number, flags: CheckFlags): Promise<readonly Row[]> {
+export async function runJobs({ io }: Host, jobs: readonly FolderJob[], threads: number, flags: CheckFlags): Promise<readonly Row[]> {
   const rows: Row[] = [];
   const running = new Map<FolderJob, number>();
   const progress = (): readonly string[] => {

@@ -71,6 +71,7 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .argument('<spec>', 'the specification, SPEC.tla, or a folder')
     .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
+    .option('--parse-only', 'only check the syntax, names and levels of the module, or of all modules in the folder, as SANY does')
     .option('--max-states <n>', 'stop after this many distinct states; the result is incomplete', positiveInteger('--max-states'))
     .option('--max-depth <n>', 'stop at this search depth; the result is incomplete', positiveInteger('--max-depth'))
     .option(
@@ -180,6 +181,7 @@ export function registerCheck(program: Command, host: Host): void {
       // `check Foo` means Foo.tla, even if there is also a folder Foo.
       const isAll = isFolder(host.io.cwd, spec) && !isFile(host.io.cwd, `${spec}.tla`);
       const given = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
+      if (flags.parseOnly === true) return host.exit((await import('./check-parse.ts')).checkParsing(host, spec, isAll, flags, given));
       const run = async (cache?: ResultCache): Promise<number> =>
         isAll ? (await import('./check-folder.ts')).checkAll(host, spec, flags, given, cache) : check(host, spec, flags, given, cache);
       host.exit(await withCache(host.io, flags.cache, run));

@@ -12,15 +12,18 @@ import {
   LANGUAGES,
   type Language,
   libraryFor,
+  PROPOSAL_KINDS,
   type ProjectFile,
   projectFrom,
   raftProject,
-  workflowFor,
   writeProject,
 } from '../../workflows/index.ts';
 import type { Host } from '../shared/host.ts';
+import { naturalNumber } from '../shared/options.ts';
+import { prepareCi, type TrialFlags } from './init-ci.ts';
+import { acceptances } from './init-confirm.ts';
 
-interface InitFlags {
+interface InitFlags extends TrialFlags {
   readonly example: Example;
   readonly from?: string;
   readonly live?: boolean;
@@ -40,7 +43,7 @@ export function registerInit(program: Command, host: Host): void {
         'With --from, the project is a skeleton for your own specification, and you write the code.',
         'With --raft, the project is a plain Raft under test, which you replace with your own. It needs no TLA+.',
         'With --language alone, it only copies the adapter library for Go, Rust or Python into your project.',
-        'With --ci, it only writes a GitHub workflow for the specifications and bindings of an existing repository.',
+        'With --ci, it writes a GitHub workflow for an existing repository, tries each model briefly, and proposes the settings that it needs.',
       ].join(' '),
     )
     .argument('[dir]', 'the project folder; existing files are never overwritten', '.')
@@ -66,12 +69,25 @@ export function registerInit(program: Command, host: Host): void {
         'language',
       ]),
     )
+    .option(
+      '--accept <kinds>',
+      `with --ci: confirm proposals, as KIND,KIND or KIND=FILE.cfg; repeatable; the kinds are ${PROPOSAL_KINDS.join(', ')} and all`,
+      acceptances,
+    )
+    .option(
+      '--trial-seconds <n>',
+      'with --ci: the time for the trial of each model, or 0 for no trials',
+      naturalNumber('--trial-seconds'),
+      10,
+    )
     .addHelpText('after', ['', 'Examples:', ...examples].join('\n'))
     .action(async (dir: string, flags: InitFlags) => host.io.out(await init(host, dir, flags)));
 }
 
 /** Writes the files. @returns the text that lists them */
-async function init({ io }: Host, dir: string, { example, from, live, raft, language, ci }: InitFlags): Promise<string> {
+async function init(host: Host, dir: string, flags: InitFlags): Promise<string> {
+  const { io } = host;
+  const { example, from, live, raft, language, ci } = flags;
   if (live === true && from === undefined) throw usageError('--live needs --from SPEC');
   const folder = resolve(io.cwd, dir);
   const shown = dir === '.' ? 'this folder' : dir;
@@ -81,7 +97,9 @@ async function init({ io }: Host, dir: string, { example, from, live, raft, lang
     return written(title, files, notes, [...enter, ...steps]);
   };
   if (ci === true) {
-    const { root, title, files, notes, steps } = workflowFor(folder);
+    const workflow = await prepareCi(host, folder, flags);
+    if (workflow === undefined) return '';
+    const { root, title, files, notes, steps } = workflow;
     writeProject(root, root, files);
     return written(title, files, notes, steps);
   }

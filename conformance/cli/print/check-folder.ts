@@ -117,6 +117,23 @@ function uncheckedClaim(rows: readonly Row[]): string {
   return ` Not checked in all states, because of an expected violation: ${losses.length > MAX_UNCHECKED ? summary : losses.join('; ')}.`;
 }
 
+const MAX_NAMED = 10;
+
+/** Names the models that were checked only in part, or not at all. */
+function limitedClaim({ rows, leftOut }: Pick<FolderRun, 'rows' | 'leftOut'>): string {
+  const groups = {
+    'Not run': leftOut,
+    'Only simulated': rows.filter(({ isSimulated }) => isSimulated),
+    'Cut short by a time limit': rows.filter(({ isCutShort }) => isCutShort),
+  };
+  const sentences = Object.entries(groups).map(([title, models]) => {
+    const names = models.slice(0, MAX_NAMED).map(({ config }) => oneLine(config));
+    const more = models.length > MAX_NAMED ? ` and ${grouped(models.length - MAX_NAMED)} more, which --json lists` : '';
+    return models.length === 0 ? '' : ` ${title}: ${names.join(', ')}${more}.`;
+  });
+  return sentences.join('');
+}
+
 /** The last line. */
 function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): string {
   const having = (status: Row['status']): number => rows.filter((row) => row.status === status).length;
@@ -124,7 +141,7 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
   const some = (...parts: readonly (readonly [count: number, text: string])[]): string =>
     parts.flatMap(([count, text]) => (count === 0 ? [] : [`${grouped(count)} ${text}`])).join(', ');
   const omitted = some([marked('slow'), 'slow (add --include slow)'], [marked('skip'), 'skipped (add --include all)']);
-  const rest = omitted === '' ? '' : ` Left out: ${omitted}.`;
+  const rest = (omitted === '' ? '' : ` Left out: ${omitted}.`) + limitedClaim({ rows, leftOut });
   const where = `${oneLine(folder)}${share === undefined ? '' : ` (share ${share})`}`;
   if (rows.length === 0 && share !== undefined) return `Share ${share} of this run is empty.`;
   if (rows.length === 0) return `Nothing was checked: there is no configuration${rest === '' ? '' : ' to run'} in ${where}.${rest}`;
@@ -150,6 +167,8 @@ export function folderDocument(run: FolderRun): object {
     ...{ message: problem?.message, details: problem?.details, places: problem?.places },
     warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
     unchecked: row.unchecked,
+    simulated: row.isSimulated,
+    cutShort: row.isCutShort,
     ...{ testedElsewhere: row.testedElsewhere, bounds: row.bounds, audit: row.audit, command: row.command, check: row.document },
   }));
   const verdict = folderVerdict(run);

@@ -73,6 +73,8 @@ export interface Io {
   readonly live: boolean;
   out(text: string): void;
   err(text: string): void;
+  /** Prints a prompt and reads a line, or returns undefined at Ctrl-C or Ctrl-D. Only `init` has it, and only on a terminal. */
+  ask?(prompt: string): Promise<string | undefined>;
   /** Whether the user asked to stop, with Ctrl-C or SIGTERM. Long computations poll this, and return a partial result. */
   interrupted(): boolean;
   lastWords(words: LastWords): void;

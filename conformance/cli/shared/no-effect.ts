@@ -24,6 +24,7 @@ const FOR_ALL: readonly Rule[] = [
 
 export const RULES: Readonly<Record<string, readonly Rule[]>> = {
   check: [
+    ['--cache', 'with --parse-only', (f) => f.parseOnly],
     ['--whole-states --coverage', 'with --quiet', (f) => f.quiet && !f.json && !f.requireCoverage && !f.requireDecisive],
     ['--seed --workers', 'with --engine apalache', (f) => f.engine === 'apalache'],
     ['--length --max-depth', 'with --simulate; use --depth', (f) => f.engine === 'apalache' && f.simulate],
@@ -34,6 +35,7 @@ export const RULES: Readonly<Record<string, readonly Rule[]>> = {
     ['--bound', 'unless --engines has apalache', (f) => lacks(f, 'apalache')],
     ['--size', 'for a specification that has no manifest', (_, args) => args.length > 0 && args.every(isSpec)],
   ],
+  init: [['--accept --trial-seconds', 'without --ci', (f) => !f.ci]],
   pcal: [['--nocfg --noold', 'with --check, which writes nothing', (f) => f.check]],
   explore: [
     ['--port --open', 'with --out', (f) => f.out],

@@ -23,16 +23,18 @@ export function readByModels(cwd: string, models: readonly ModelPaths[], library
     const sources = found.flatMap(({ spec, config }) => [spec.path, config.path]);
     files.push(path, ...sources);
     unknown.push(...sources.filter((one) => isPipe(resolve(cwd, one))).map((one) => `the pipe ${one}`));
-    const [first] = found;
-    if (first === undefined) continue;
-    const module = orUndefined(() =>
-      loadModule(first.spec, (name, from) => {
-        const source = first.read(name, from);
-        if (source !== undefined) files.push(source.path);
-        return source;
-      }),
-    );
-    if (module !== undefined && readsData(module)) unknown.push(`the files and environment variables that ${path} may read`);
+    // Each configuration may name its own libraries.
+    for (const [first] of groupBy(found, ({ libraries }) => JSON.stringify(libraries)).values()) {
+      if (first === undefined) continue;
+      const module = orUndefined(() =>
+        loadModule(first.spec, (name, from) => {
+          const source = first.read(name, from);
+          if (source !== undefined) files.push(source.path);
+          return source;
+        }),
+      );
+      if (module !== undefined && readsData(module)) unknown.push(`the files and environment variables that ${path} may read`);
+    }
   }
   return { files, unknown };
 }

@@ -15,6 +15,7 @@ import {
   type Mark,
   type Violation,
 } from './expectation.ts';
+import type { Limits } from './limits.ts';
 
 export const COUNTS = ['generated', 'distinct', 'depth', 'trace'] as const;
 
@@ -46,6 +47,7 @@ export interface ConfigModel {
   readonly loc: Loc | undefined;
   readonly vacuous: Comments['vacuous'];
   readonly mark: Mark | undefined;
+  readonly limits: Limits;
   readonly counts: Counts;
 }
 
@@ -71,6 +73,7 @@ export function configModel(cwd: string, config: Source, recorded: Recorded | un
     loc: expect?.loc,
     vacuous: comments.vacuous,
     mark: expect?.mark ?? MARK_OF_SIZE.get(recorded?.size),
+    limits: expect?.limits ?? {},
     counts: recorded?.counts ?? {},
   };
 }

@@ -1,6 +1,7 @@
-/** Reads the comments in which a configuration states its expected verdict and its module, such as `\* expect: violates Agreement`. */
+/** Reads the comments in which a configuration states its expected verdict, its module and its libraries, such as `\* expect: violates Agreement`. */
 import { type Loc, type Source, TlaError } from '../../checker/index.ts';
 import { nearest } from '../compare/misfit.ts';
+import { type Limits, limitsText, parseLimits } from './limits.ts';
 
 export type Violation = 'safety' | 'liveness' | 'assumption';
 
@@ -16,8 +17,15 @@ export const HOLDS: Expectation = { verdict: 'holds' };
 /** Why `check FOLDER` leaves a configuration out, unless it is asked to include it. */
 export type Mark = 'slow' | 'skip';
 
+/** The contents of an `expect` comment. */
+interface Expect {
+  readonly expectation: Expectation;
+  readonly mark: Mark | undefined;
+  readonly limits: Limits;
+}
+
 export interface Comments {
-  readonly expect?: { readonly expectation: Expectation; readonly mark: Mark | undefined; readonly loc: Loc };
+  readonly expect?: Expect & { readonly loc: Loc };
   /** A module's name, or its path from the configuration's folder, without `.tla`. */
   readonly module?: { readonly name: string; readonly loc: Loc };
   /** The properties that only a bug would put to the test in this model. */
@@ -28,6 +36,8 @@ const EXPECT = /^expect\s*:\s*(.*)$/i;
 const VACUOUS = /^expect\s+vacuous\s*:\s*(.*?)[.,]?$/i;
 /** Only a single word counts, because a comment such as "Module: the lock service" is prose. */
 const MODULE = /^module\s*:\s*([\w./-]+?)(?:\.tla)?\.?$/i;
+/** The path must begin with `.` or `..`, because a comment such as "Library: books" is prose. */
+const LIBRARY = /^library\s*:\s*(\.\.?(?:\/.*)?)$/i;
 const VERDICTS: readonly string[] = ['holds', 'violates', 'deadlock', 'skip'];
 
 /** @throws TlaError `config` if a comment is misspelled, or contradicts another one */
@@ -37,10 +47,7 @@ export function commentsOf(source: Source): Comments {
     const [value, name, properties] = [EXPECT, MODULE, VACUOUS].map((pattern) => pattern.exec(text)?.[1]);
     if (value !== undefined) {
       const found = { ...parseExpect(value, loc), loc };
-      if (
-        expect !== undefined &&
-        (expectationText(expect.expectation) !== expectationText(found.expectation) || expect.mark !== found.mark)
-      )
+      if (expect !== undefined && expectText(expect) !== expectText(found))
         throw new TlaError('config', `This comment contradicts the expect comment in line ${expect.loc.line}`, loc);
       expect = found;
     } else if (name !== undefined) {
@@ -55,9 +62,22 @@ export function commentsOf(source: Source): Comments {
   return { ...(expect && { expect }), ...(module && { module }), ...(vacuous && { vacuous }) };
 }
 
-/** Whether the text of a comment is an `expect:`, `expect vacuous:` or `module:` comment, and not prose. */
+/** The folders of the `library` comments, relative to the configuration. Every command reads them, so a wrong `expect` comment is no error here. */
+export function libraryComments(source: Source): readonly { readonly folder: string; readonly loc: Loc }[] {
+  return commentLines(source).flatMap(({ text, loc }) => {
+    const folder = LIBRARY.exec(text)?.[1];
+    return folder === undefined ? [] : [{ folder, loc }];
+  });
+}
+
+/** Everything that an `expect` comment states, in a canonical form. */
+export function expectText({ expectation, mark, limits }: Expect): string {
+  return mark === 'skip' ? mark : expectationText(expectation) + limitsText(limits, mark === 'slow');
+}
+
+/** Whether the text of a comment is an `expect:`, `expect vacuous:`, `library:` or `module:` comment, and not prose. */
 export function isDirective(text: string): boolean {
-  return [EXPECT, MODULE, VACUOUS].some((pattern) => pattern.test(text.trim()));
+  return [EXPECT, MODULE, VACUOUS, LIBRARY].some((pattern) => pattern.test(text.trim()));
 }
 
 /** The expectation as it is written after `expect:`. */
@@ -94,12 +114,19 @@ const KINDS: Readonly<Record<string, Violation>> = {
 const ANY_OF_KIND = /^violates an? (assumption|invariant|safety|liveness)(?: property)?$/i;
 const NAMED = /^violates (?:(?:the )?(?:(invariant|safety|liveness|assumption|postcondition) )?(?:property )?)([\w!]+)$/i;
 
-function parseExpect(value: string, loc: Loc): { readonly expectation: Expectation; readonly mark: Mark | undefined } {
-  if (/^skip\b/i.test(value)) return { expectation: HOLDS, mark: 'skip' };
+function parseExpect(value: string, loc: Loc): Expect {
+  if (/^skip\b/i.test(value)) return { expectation: HOLDS, mark: 'skip', limits: {} };
   const words = value.replace(/\s+/g, ' ').replace(/ ?\.$/, '');
-  const verdict = words.replace(/ ?(?:\( ?slow ?\)|, ?slow)$/i, '');
+  const [, verdict = words, list] = /^(.*?) ?\(([^()]*)\)$/.exec(words) ?? /^(.*?) ?, ?(slow)$/i.exec(words) ?? [];
   const expectation = parseVerdict(verdict);
-  if (expectation !== undefined) return { expectation, mark: verdict === words ? undefined : 'slow' };
+  if (expectation !== undefined) {
+    const items = list?.split(',').map((item) => item.trim()) ?? [];
+    const others = items.filter((item) => !/^slow$/i.test(item));
+    const limits = parseLimits(others, loc);
+    if (expectation.verdict === 'deadlock' && others.length > 0)
+      throw new TlaError('config', 'An expected deadlock needs a search, so only (slow) may follow it', loc);
+    return { expectation, mark: others.length < items.length ? 'slow' : undefined, limits };
+  }
   const [first = ''] = verdict.split(' ');
   const near = nearest(first, VERDICTS);
   const hint = near === undefined || near === first.toLowerCase() ? '' : ` (did you mean ${near}?)`;

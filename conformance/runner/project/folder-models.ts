@@ -5,12 +5,15 @@ import { orUndefined, type Source, TlaError, usageError } from '../../checker/in
 import { attempt } from '../../support/index.ts';
 import { isFolder, isRegularFile, readText, reason } from '../../support/index-node.ts';
 import { type ConfigModel, configModel } from './config-model.ts';
+import { commentsOf } from './expectation.ts';
 import { listedConfigs, recordedFor } from './manifest.ts';
 
 /** A configuration that cannot be checked, or a folder that cannot be read. */
 export interface Unusable {
   readonly config: string;
   readonly error: TlaError;
+  /** A configuration can be skipped even if its module is unclear. */
+  readonly mark?: 'skip' | undefined;
 }
 
 export interface FolderModels {
@@ -22,7 +25,7 @@ export interface FolderModels {
 
 /** The configurations are sorted by path, so that every machine finds the same list. */
 export function modelsBelow(cwd: string, folder: string): FolderModels {
-  const { configs, unreadable } = configsBelow(cwd, folder);
+  const { configs, unreadable } = filesBelow(cwd, folder);
   const models: ConfigModel[] = [];
   const unusable = [...unreadable];
   const foreign: string[] = [];
@@ -32,17 +35,30 @@ export function modelsBelow(cwd: string, folder: string): FolderModels {
       if (model === undefined) foreign.push(config);
       else models.push(model);
     } catch (error) {
-      unusable.push({ config, error: error instanceof TlaError ? error : usageError(`${config} cannot be read: ${reason(error)}`) });
+      const comments = attempt(() => commentsOf(configAt(cwd, config)));
+      const mark = comments?.expect?.mark === 'skip' ? 'skip' : undefined;
+      unusable.push({ config, mark, error: error instanceof TlaError ? error : usageError(`${config} cannot be read: ${reason(error)}`) });
     }
   }
   return { models, unusable, foreign };
 }
 
-/** Returns undefined for the file of another program. @throws TlaError */
-function modelOf(cwd: string, path: string): ConfigModel | undefined {
+/** The paths of the `.tla` files. @throws TlaError `usage` if a folder cannot be read */
+export function modulesBelow(cwd: string, folder: string): readonly string[] {
+  const { modules, unreadable } = filesBelow(cwd, folder);
+  if (unreadable[0] !== undefined) throw unreadable[0].error;
+  return modules;
+}
+
+function configAt(cwd: string, path: string): Source {
   // Reading a pipe would wait for ever.
   if (statSync(resolve(cwd, path), { throwIfNoEntry: false })?.isFile() === false) throw usageError(`${path} is not a regular file`);
-  const config: Source = { path, text: readText(cwd, path, 'The configuration') };
+  return { path, text: readText(cwd, path, 'The configuration') };
+}
+
+/** Returns undefined for the file of another program. @throws TlaError */
+function modelOf(cwd: string, path: string): ConfigModel | undefined {
+  const config = configAt(cwd, path);
   const recorded = recordedFor(cwd, path);
   const isOurs = recorded !== undefined || TLC_SYNTAX.test(config.text) || isRegularFile(resolve(cwd, path.replace(/cfg$/i, 'tla')));
   return isOurs ? configModel(cwd, config, recorded) : undefined;
@@ -55,8 +71,15 @@ const TLC_SYNTAX =
 /** Hidden folders, installed packages and Apalache's output. */
 export const NOT_SEARCHED: RegExp = /^(?:\.|(?:node_modules|site-packages|_apalache-out)$)/;
 
+interface FolderFiles {
+  readonly configs: ReadonlySet<string>;
+  readonly modules: readonly string[];
+  readonly unreadable: readonly Unusable[];
+}
+
 /** Also returns the configurations that a manifest lists, so that a missing one is reported. */
-function configsBelow(cwd: string, root: string): { readonly configs: ReadonlySet<string>; readonly unreadable: readonly Unusable[] } {
+function filesBelow(cwd: string, root: string): FolderFiles {
+  const modules: string[] = [];
   const configs = new Set<string>();
   const unreadable: Unusable[] = [];
   const seen = new Set<string>();
@@ -79,10 +102,11 @@ function configsBelow(cwd: string, root: string): { readonly configs: ReadonlySe
       if (entry.isDirectory()) visit(path);
       else if (entry.isSymbolicLink() && attempt(() => isFolder(cwd, path))) starts.push(path);
       else if (/\.cfg$/i.test(entry.name)) configs.add(path);
+      else if (entry.name.endsWith('.tla')) modules.push(path);
       else if (entry.name === 'manifest.json')
         for (const listed of orUndefined(() => listedConfigs(cwd, folder)) ?? []) configs.add(listed);
     }
   };
   for (const start of starts) visit(start);
-  return { configs, unreadable };
+  return { configs, modules, unreadable };
 }

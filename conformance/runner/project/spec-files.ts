@@ -20,6 +20,7 @@ import {
 import type { ModelSources } from '../../engines/index.ts';
 import { configsIn, type ModelLoader, makeModel, moduleReader, movedConfig, untranslatedHint } from '../../engines/index-node.ts';
 import { isFile, isFolder, isPipe, readText, shellLine } from '../../support/index-node.ts';
+import { libraryComments } from './expectation.ts';
 import { typedPath } from './folder.ts';
 import { manifestLibraries } from './manifest.ts';
 import { constantOf, hasOverrides, type Overrides, refuseUnknownConstant, withOverrides } from './overrides.ts';
@@ -38,6 +39,8 @@ interface ModuleFiles {
 
 export interface SpecOptions {
   readonly config?: string | undefined;
+  /** Replaces the contents of `config`, to try an edit without saving it. */
+  readonly configText?: string;
   /** Use an empty configuration if none is named and the default file is missing. */
   readonly configOptional?: boolean;
   readonly library?: readonly string[] | undefined;
@@ -46,7 +49,19 @@ export interface SpecOptions {
 /** Finds the specification, its configuration (default: SPEC.cfg beside it) and its library folders. @throws TlaError `usage` */
 export function findSpec(cwd: string, path: string, options: SpecOptions): SpecFiles {
   const files = findModule(cwd, path, options);
-  return { ...files, config: findConfig(cwd, files.spec.path, options) };
+  return withConfig(cwd, files, findConfig(cwd, files.spec.path, options));
+}
+
+/** Adds a configuration, and the library folders that its comments name. @throws TlaError `config` */
+function withConfig(cwd: string, files: ModuleFiles, config: Source): SpecFiles {
+  const own = libraryComments(config).map(({ folder, loc }) => {
+    const path = join(dirname(config.path), folder);
+    if (!isFolder(cwd, path)) throw new TlaError('config', `The library folder ${path} cannot be read: there is no such folder`, loc);
+    return path;
+  });
+  if (own.length === 0) return { ...files, config };
+  const libraries = [...files.libraries, ...own];
+  return { ...files, config, libraries, read: moduleReader(cwd, [dirname(files.spec.path), ...libraries]) };
 }
 
 /** Finds the specification and its library folders, but no configuration. @throws TlaError `usage` */
@@ -66,8 +81,9 @@ function withSuffix(cwd: string, path: string, suffix: string): string {
   return path.endsWith(suffix) || isFile(cwd, path) ? path : `${path}${suffix}`;
 }
 
-function findConfig(cwd: string, specPath: string, { config: given, configOptional = false }: SpecOptions): Source {
+function findConfig(cwd: string, specPath: string, { config: given, configText, configOptional = false }: SpecOptions): Source {
   if (given !== undefined) {
+    if (configText !== undefined) return { path: given, text: configText };
     const path = given.endsWith('.tla') ? given : movedConfig(cwd, withSuffix(cwd, given, '.cfg'));
     const inside = path.endsWith('.tla') ? configWithin(cwd, path) : undefined;
     if (inside !== undefined) return inside;
@@ -105,11 +121,11 @@ export function findModel(cwd: string, argv: readonly string[], spec: string, op
   const beside = files.spec.path.replace(/(\.tla)?$/, '.cfg');
   const isThere = options.config !== undefined || isFile(cwd, beside) || configWithin(cwd, files.spec.path) !== undefined;
   if (!isThere && !hasOverrides(options) && options.configOptional !== true) throw noConfiguration(cwd, argv, files, beside);
-  const config = findConfig(cwd, files.spec.path, { ...options, configOptional: true });
+  const found = withConfig(cwd, files, findConfig(cwd, files.spec.path, { ...options, configOptional: true }));
   // If the specification does not parse, the engine reports that later.
-  const module = options.constant === undefined ? undefined : orUndefined(() => loadModule(files.spec, files.read));
+  const module = options.constant === undefined ? undefined : orUndefined(() => loadModule(found.spec, found.read));
   if (module !== undefined) for (const given of options.constant ?? []) refuseUnknownConstant(module, constantOf(given).text);
-  return { ...files, config: withOverrides(config, options, isThere) };
+  return { ...found, config: withOverrides(found.config, options, isThere) };
 }
 
 /** Rejects a pipe, because TLC and Apalache would open it again and find it empty. @throws TlaError `usage` */

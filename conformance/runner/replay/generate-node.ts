@@ -9,7 +9,7 @@ import { generateBehaviours } from '../../engines/index-node.ts';
 import { counted, uniqueBy } from '../../support/index.ts';
 import { checkFolder, Interrupted, isFolder } from '../../support/index-node.ts';
 import { type Catalogue, modelsOf, pathsOf, selectModels } from '../project/catalogue.ts';
-import { findModule } from '../project/spec-files.ts';
+import { findSpec } from '../project/spec-files.ts';
 import { Configs } from './configs-node.ts';
 import { isReplayed } from './session-node.ts';
 
@@ -76,7 +76,7 @@ export async function generateTraces(
     const traces: string[] = [];
     let version = '';
     for (const [i, { spec, config }] of sources.entries()) {
-      const libraries = findModule(cwd, spec, {}).libraries.map((library) => resolve(cwd, library));
+      const libraries = findSpec(cwd, spec, { config }).libraries.map((library) => resolve(cwd, library));
       const folder = sources.length === 1 ? top : join(top, `${i + 1}-${basename(config, '.cfg')}`);
       const paths = { spec: resolve(cwd, spec), config: resolve(cwd, config), libraries, folder };
       const request = { ...paths, engine, runs, depth, seed, env: process.env };

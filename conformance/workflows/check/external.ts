@@ -1,11 +1,11 @@
 /** Converts the options of `lockstep check` into a task for TLC or Apalache. */
 
-import { basename, dirname } from 'node:path';
+import { basename } from 'node:path';
 import { type Config, loadModel, orUndefined, parseConfig, usageError } from '../../checker/index.ts';
 import type { Answer, ByName, Engine } from '../../engines/index.ts';
 import { amended, openEngine } from '../../engines/index-node.ts';
 import { ENGINE_TITLES, namedSubject, type Overrides } from '../../runner/index.ts';
-import { configurationFile, findModel, manifestLibraries, type SpecFiles, shownPlace, withShownPlace } from '../../runner/index-node.ts';
+import { configurationFile, findModel, type SpecFiles, shownPlace, withShownPlace } from '../../runner/index-node.ts';
 import { randomShare } from '../../support/index-node.ts';
 import { type CheckFlags, type CheckTask, type Invocation, pickFlags, questionOf, seededCommand } from './question.ts';
 
@@ -30,8 +30,7 @@ export async function externalTask({ cwd, argv }: Invocation, spec: string, give
     refuseBeyond(opened.engine, flags);
     const { engine } = opened;
     const random = randomShare(flags.simulate ?? 0, flags.seed, undefined);
-    const libraries = [...(library ?? []), ...manifestLibraries(cwd, dirname(files.spec.path))];
-    const question = questionOf(cwd, { ...files, libraries }, flags, random);
+    const question = questionOf(cwd, files, flags, random);
     const { simulate } = question;
     const parsed = orUndefined(() => amended(parseConfig(files.config), flags));
     const said = symbolic && parsed !== undefined ? asApalacheReads(parsed) : parsed;

@@ -23,6 +23,7 @@ import {
   wrongVerdict,
 } from '../../runner/index-node.ts';
 import { type JobContext, ResultCache, shellLine } from '../../support/index-node.ts';
+import { Deadline, limitFlags } from './limited.ts';
 import type { CheckFlags, CheckTask, Invocation } from './question.ts';
 import { checkTask, taskInputs } from './task.ts';
 import { vacuityOfModel, type Warning } from './vacuity.ts';
@@ -36,6 +37,9 @@ export interface Row {
   readonly status: 'passed' | 'unexpected' | 'error' | 'incomplete' | 'vacuous';
   /** The verdict in the words of an `expect` comment, if the check reached one. */
   readonly found?: string;
+  /** Whether the limits in the configuration left states unchecked, so that a pass proves nothing. */
+  readonly isSimulated?: true;
+  readonly isCutShort?: true;
   readonly counts: Counts;
   readonly seconds: number;
   /** The exit code for an error in the model. */
@@ -74,24 +78,33 @@ type Presenter = (answer: Answer, task: CheckTask) => { readonly report: Report;
 /** A model that is known to have fewer states is checked faster without learning a layout for them. */
 const FEW_STATES = 4000;
 
+/** Replaces the verdict `holds` if only some states were checked. */
+const NO_VIOLATION = 'no violation';
+
 export async function checkFolderJob(job: FolderJob, { progress }: JobContext<number>, present: Presenter): Promise<Row> {
   const { cwd, model, flags, argv } = job;
   try {
-    const task = await checkTask(job, model.spec, { ...flags, config: model.config }, loadSharedModel);
+    const task = await checkTask(job, model.spec, { ...flags, ...limitFlags(model), config: model.config }, loadSharedModel);
     refuseImpossible(model.expectation, task.subject, model.loc);
     let notCached: string | undefined;
     const cache = job.cache === undefined ? undefined : new ResultCache(cwd, job.cache, (why) => (notCached = why));
     const entry = cache?.entry<Row>(['check folder', model, argv], ...taskInputs(cwd, task));
     if (entry?.found !== undefined) return entry.found;
+    const deadline = new Deadline(model);
     const answer = await task.engine.check({
       ...task.question,
       // Only a model that holds gets vacuity warnings.
       vacuity: task.question.vacuity === true && model.expectation.verdict === 'holds',
       ...((model.counts.distinct ?? FEW_STATES) < FEW_STATES && { layout: 'plain' }),
-      onProgress: ({ distinct }) => progress(() => distinct),
+      onProgress(now) {
+        deadline.update(now);
+        progress(() => now.distinct);
+      },
+      interrupted: () => deadline.isReached,
     });
-    const row = rowOf(job, task, answer, present);
-    if (row.status === 'passed') entry?.keep(row);
+    const row = rowOf(job, task, answer, present, deadline.isReached && answer.verdict === 'incomplete');
+    // The next run may get further in the same time.
+    if (row.status === 'passed' && row.isCutShort !== true) entry?.keep(row);
     return { ...row, notCached };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
@@ -121,21 +134,27 @@ function adviceFor({ found }: Row): string {
     : `If the model exists to show this violation, and need not check anything else, ${comment}`;
 }
 
-function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Presenter): Row {
+function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Presenter, isCutShort: boolean): Row {
   const { subject, command, warnings: before } = task;
   const { expectation, counts: recorded, loc, config } = job.model;
   const comment: Place = loc === undefined ? { file: config, line: 1 } : placeAt(loc);
   const remark = (rule: Problem['rule'], message: string): Problem => ({ rule, message, places: [comment], trace: [], details: '' });
   const found = verdictOf(answer);
   const counts = countsOf(answer);
-  const wrong = found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
+  const isSimulated = job.model.limits.simulate !== undefined && (isCutShort || found?.verdict === 'holds');
+  const isMissed = isSimulated && expectation.verdict !== 'holds';
+  const wrong = isMissed
+    ? `expected "${briefText(expectation)}", but no random behaviour shows that`
+    : found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
   const vacuity = vacuityOfModel(job.model, answer, subject);
   const row: Row = {
     ...{ ...about(job), command, counts, seconds: 0, bounds: subject.bounds, audit: answer.search?.audit },
     ...(found && { found: briefText(found) }),
+    ...(isSimulated && { isSimulated, found: NO_VIOLATION }),
     status: 'passed',
     warnings: [...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)), ...vacuity],
   };
+  if (isCutShort) return { ...row, isCutShort, found: NO_VIOLATION };
   if (found !== undefined && wrong === undefined)
     return { ...row, testedParts: answer.search?.testedParts, unchecked: uncheckedAfter(found, subject) };
   const { report, document } = present(answer, task);

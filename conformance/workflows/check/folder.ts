@@ -22,7 +22,8 @@ export function planFolder(cwd: string, folder: string, { include }: CheckFlags)
   const found = modelsBelow(cwd, folder);
   const isLeftOut = (mark: Mark | undefined): mark is Mark => mark !== undefined && mark !== include && include !== 'all';
   const models = found.models.filter(({ mark }) => !isLeftOut(mark)).sort((a, b) => cost(b) - cost(a));
-  return { ...found, models, leftOut: found.models.flatMap(({ config, mark }) => (isLeftOut(mark) ? [{ config, mark }] : [])) };
+  const leftOut = [...found.models, ...found.unusable].flatMap(({ config, mark }) => (isLeftOut(mark) ? [{ config, mark }] : []));
+  return { ...found, models, leftOut, unusable: found.unusable.filter(({ mark }) => !isLeftOut(mark)) };
 }
 
 /** Models of about the same size keep their order, so that a thread meets the models of one module together and resolves it once. */
@@ -51,7 +52,7 @@ export async function runFolder(jobs: readonly FolderJob[], pool: PoolOptions, f
     const ending = await worker.run(job, {
       onMessage: (states) => running.set(job, states),
       limit() {
-        if (elapsed() > seconds) return `stopped at the time limit of ${grouped(seconds)} s (--time-limit)`;
+        if (elapsed() > seconds) return `${NO_TIME} of ${grouped(seconds)} s (--time-limit)`;
         return isOutOfMemory(job) ? NO_MEMORY : undefined;
       },
     });
@@ -60,13 +61,21 @@ export async function runFolder(jobs: readonly FolderJob[], pool: PoolOptions, f
     return row;
   };
   await runInPool(jobs, pool, async (worker: FolderWorker, job) => {
-    const row = await search(worker, job, job.model.mark === 'slow' ? Number.POSITIVE_INFINITY : DEFAULT_SECONDS);
+    // A model with its own time limit stops itself, unless an evaluation hangs.
+    const seconds = DEFAULT_SECONDS + (job.model.limits.timeLimit ?? 0);
+    const row = await search(worker, job, job.model.mark === 'slow' ? Number.POSITIVE_INFINITY : seconds);
     const isExpectedDeadlock = row.status === 'passed' && job.model.expectation.verdict === 'deadlock';
     rows.push(isExpectedDeadlock ? withPastDeadlock(row, await search(worker, pastDeadlockJob(job), PAST_DEADLOCK.seconds)) : row);
   });
 }
 
 const NO_MEMORY = 'stopped because the memory ran out';
+const NO_TIME = 'stopped at the time limit';
+
+/** Whether the run's limit of time or memory stopped the model. */
+export function wasTooLarge({ problem }: Row): boolean {
+  return problem !== undefined && (problem.message === NO_MEMORY || problem.message.startsWith(NO_TIME));
+}
 
 /** Returns a test that picks the job with the most states once the process uses too much memory, by default three quarters of the machine's. */
 function memoryLimit(running: ReadonlyMap<FolderJob, number>, given: number | undefined): (job: FolderJob) => boolean {

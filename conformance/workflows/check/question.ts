@@ -19,6 +19,7 @@ export interface CheckFlags extends SpecOptions, ByName, Overrides, Pick<Questio
   readonly timeLimit?: number;
   /** For a folder, the marked configurations that are checked too. */
   readonly include?: 'slow' | 'all';
+  readonly parseOnly?: boolean;
   readonly workers: number;
   /** For TLC, search with its server, which workers reach at `host` and `port`. */
   readonly distributed?: boolean;

@@ -12,7 +12,7 @@ export function vacuityOfModel({ vacuous = [], expectation }: ConfigModel, answe
   const found = vacuityOf(answer, subject);
   const isExpected = (name: string): boolean => vacuous.some(({ property }) => property === name);
   const isVacuous = (name: string): boolean => found.some(({ property, isPartial }) => property === name && isPartial !== true);
-  const isUndecided = expectation.verdict === 'holds' && answer.verdict !== 'ok';
+  const isUndecided = expectation.verdict === 'holds' && (answer.verdict !== 'ok' || answer.runs !== undefined);
   const wrong = isUndecided ? [] : vacuous.filter(({ property }) => !isVacuous(property));
   const message = 'the comment expects it to hold vacuously, but the model either tests it or does not check it';
   return [

@@ -89,7 +89,7 @@ function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   const [spec, config] = [resolve(cwd, files.spec.path), resolve(cwd, files.config.path)];
   const folder = dirname(spec);
   const features = existsSync(join(folder, 'manifest.json')) ? featuresOf(manifestOf(folder)) : [];
-  const libraries = [...(options.library ?? []).map((library) => resolve(cwd, library)), ...manifestLibraries(folder, folder)];
+  const libraries = files.libraries.map((library) => resolve(cwd, library));
   const name = options.config === undefined ? files.spec.path : `${files.spec.path} with ${files.config.path}`;
   return { name, spec, config, libraries, expected: expectedFor(cwd, files), features };
 }

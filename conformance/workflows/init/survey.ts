@@ -29,7 +29,7 @@ export function survey(folder: string): Survey {
   const { models, unusable } = modelsBelow(root, '.');
   const broken = unusable.filter(({ config }) => files.has(config));
   const configs = [...models, ...broken].map(({ config }) => config).filter((config) => files.has(config));
-  for (const { config, error } of broken) notes.push(`${config} will fail the check: ${error.message}`);
+  for (const { config, error, mark } of broken) if (mark === undefined) notes.push(`${config} will fail the check: ${error.message}`);
   if (configs.length === 0) notes.push('No specification is checked, because none has a .cfg file.');
 
   const { bindings, leftOut } = bindingsAmong(root, [...files]);

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { orUndefined, usageError } from '../../checker/index.ts';
-import { git } from '../../support/index-node.ts';
+import { git, readText, writeWhole } from '../../support/index-node.ts';
 import type { InstallStep } from './installation.ts';
 import type { Scaffold } from './language.ts';
 import { DEFAULT_NODE } from './node-version.ts';
@@ -11,7 +11,7 @@ import { COPY, COPY_FOLDER, copyFiles } from './packed-copy.ts';
 import { type BinaryFile, type ProjectFile, templateFiles } from './project.ts';
 import { type Survey, survey } from './survey.ts';
 
-const PATH = '.github/workflows/lockstep.yml';
+export const PATH = '.github/workflows/lockstep.yml';
 
 interface Workflow extends Omit<Scaffold, 'files'> {
   readonly root: string;
@@ -19,20 +19,20 @@ interface Workflow extends Omit<Scaffold, 'files'> {
   readonly notes: readonly string[];
 }
 
-/** @param folder the part of a repository to search @throws TlaError `usage` */
-export function workflowFor(folder: string): Workflow {
+/** @param folder the part of a repository to search @param parsed the paths for `check --parse-only` @throws TlaError `usage` */
+export function workflowFor(folder: string, parsed: readonly string[]): Workflow {
   const found = survey(folder);
   const { root, models, bindings, installation } = found;
-  if (existsSync(join(root, PATH))) throw usageError(`${PATH} already exists. Nothing was written. To make a new one, delete it first`);
-  if (models === undefined && bindings.length === 0)
+  if (models === undefined && bindings.length === 0 && parsed.length === 0)
     throw usageError(
       ['There is nothing to check, because no .cfg file and no binding was found. Nothing was written.', ...found.notes].join('\n'),
     );
   const { needsCopy } = installation;
-  const files = [{ path: PATH, text: workflowText(found) }, ...(needsCopy ? copyFiles(root) : [])];
+  const files = [{ path: PATH, text: workflowText(found, parsed) }, ...(needsCopy ? copyFiles(root) : [])];
   const copy = existsSync(join(root, COPY)) ? 'which was already there and may be another version' : 'a copy of this version';
   const notes = [
     ...(models === undefined ? [] : [`Runs check on the models in ${models}/`]),
+    ...parsed.map((path) => `Runs check --parse-only on ${path}`),
     ...bindings.map(({ file, isKit }) => (isKit ? `Runs the Raft kit with ${file}` : `Runs conform and review with ${file}`)),
     ...(needsCopy ? [`Installs Lockstep from ${COPY}, ${copy}`] : []),
     ...found.notes.map((note) => `Warning: ${note}`),
@@ -44,12 +44,13 @@ export function workflowFor(folder: string): Workflow {
   return { root, title: 'a workflow for GitHub Actions', files, notes, steps };
 }
 
-function workflowText({ root, models, bindings, installation }: Survey): string {
+function workflowText({ root, models, bindings, installation }: Survey, parsed: readonly string[]): string {
   const { nodeFile, needsBun, steps, action } = installation;
   const row = (name: string, run: string, folder: string, path: string): string =>
     `- { name: ${scalar(name)}, run: ${run}, folder: ${scalar(folder)}, arguments: ${scalar(argument(path))} }`;
   const checks = [
     ...(models === undefined ? [] : [row('check', 'check', '.', models)]),
+    ...parsed.map(parseRow),
     ...bindings.map(({ file }) => row(`conform ${file}`, 'conform', dirname(file), `./${basename(file)}`)),
   ];
   const reviews = bindings.flatMap(({ file, isKit }) =>
@@ -80,6 +81,21 @@ function workflowText({ root, models, bindings, installation }: Survey): string 
   return (reviews.length === 0 ? always : always + review).replace(/^( *)%(\w+)%\n/gm, (_, indent: string, name: string) =>
     (lines[name] ?? []).map((line) => `${indent}${line}\n`).join(''),
   );
+}
+
+function parseRow(path: string): string {
+  return `- { name: ${scalar(`parse ${path}`)}, run: check, folder: ".", arguments: ${scalar(`--parse-only ${argument(path)}`)} }`;
+}
+
+/** Adds the missing rows to the existing workflow. @returns whether it changed @throws TlaError `usage` if its matrix has another form */
+export function addParseRows(root: string, paths: readonly string[]): boolean {
+  const text = readText(root, PATH, 'The workflow');
+  const rows = paths.map(parseRow).filter((row) => !text.includes(row));
+  if (rows.length === 0) return false;
+  const first = /(\r?\n *)- \{ name: .*, run: /.exec(text);
+  if (first === null) throw usageError([`${PATH} has been edited, so add these rows to its matrix yourself:`, ...rows].join('\n'));
+  writeWhole(root, PATH, text.slice(0, first.index) + rows.map((row) => `${first[1]}${row}`).join('') + text.slice(first.index));
+  return true;
 }
 
 function stepLines({ folder, commands }: InstallStep): readonly string[] {

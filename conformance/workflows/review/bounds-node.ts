@@ -17,7 +17,6 @@ import { makeModel } from '../../engines/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
 import {
   bindingsIn,
-  findModule,
   findSpec,
   importBindings,
   loadSharedModel,
@@ -148,9 +147,8 @@ export async function boundAlike(
 const NO_BOUNDS: Partial<Config> = { constraints: [], actionConstraints: [], symmetry: [], view: undefined };
 
 function textsOf(home: string, spec: string, { model, wide }: Selected): ModelTexts {
-  const { spec: root, read } = findModule(home, spec, {});
   const path = join(dirname(spec), model.config);
-  const source = isFile(home, path) ? findSpec(home, spec, { config: path }).config : { path, text: '' };
+  const { spec: root, read, config: source } = findSpec(home, spec, { config: path, ...(isFile(home, path) ? {} : { configText: '' }) });
   const config = { ...parseConfig(wideConfig(source, wide?.constants)), ...NO_PROPERTIES, ...(wide && NO_BOUNDS) };
   return { home, root, read, config };
 }

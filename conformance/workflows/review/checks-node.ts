@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type CfgValue, type Config, type Loc, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
 import { remembering } from '../../engines/index-node.ts';
-import { type AnyBinding, FAR_RUNS, generatedCount } from '../../runner/index.ts';
+import { type AnyBinding, commentsOf, expectText, FAR_RUNS, generatedCount } from '../../runner/index.ts';
 import {
   findSpec,
   isLive,
@@ -80,14 +80,16 @@ function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded
   const spec = selected.model.spec ?? selected.binding.spec;
   const files = findSpec(home, spec, { config: join(dirname(spec), selected.model.config) });
   const { sources, read } = remembering(files.spec, files.config, files.read);
-  const loaded = getOrCompute(cache, spec, (): Loaded => {
+  const loaded = getOrCompute(cache, JSON.stringify([spec, files.libraries]), (): Loaded => {
     const module = loadSharedModule(files.spec, read);
     const paths = [files.spec, ...sources.modules.values()].flatMap((source) => source?.path ?? []);
     return { module, paths, hashes: getOrCompute(fingerprints, module, () => new Map()) };
   });
   const config = parseConfig(wideConfig(files.config, selected.wide?.constants));
   const isUsed = ([subject]: Entry): boolean => selected.wide === undefined || /^(CONSTANT|VARIABLE|ASSUME)\b/.test(subject);
-  const entries = [...bindingSettings(selected), ...configSettings(config, loaded).filter(isUsed)];
+  const expect = orUndefined(() => commentsOf(files.config))?.expect;
+  const expected: Entry = ['expect', { value: expect === undefined ? 'holds' : expectText(expect), loc: expect?.loc }];
+  const entries = [...bindingSettings(selected), ...[...configSettings(config, loaded), expected].filter(isUsed)];
   return {
     module: loaded.module,
     config: files.config.path,

@@ -18,6 +18,7 @@ export interface Surroundings {
   readonly live?: boolean;
   readonly isRead?: boolean;
   readonly columns?: number;
+  readonly ask?: () => Promise<string | undefined>;
   readonly interrupted?: () => boolean;
 }
 
@@ -66,6 +67,7 @@ export class Folder {
       err: (text) => {
         if (around.live === false || !text.startsWith('... ')) err += text;
       },
+      ...(around.ask && { ask: around.ask }),
       interrupted: around.interrupted ?? (() => false),
       lastWords: (words) => {
         lastWords = words;

@@ -22,7 +22,7 @@ afterEach(() => folder.remove());
 async function init(files: Record<string, string>, ...more: string[]) {
   // Packing takes seconds, and an existing copy is kept.
   folder.write({ ...files, [COPY]: '' });
-  const { code, out, err } = await folder.run(['init', '--ci', ...more]);
+  const { code, out, err } = await folder.run(['init', '--ci', '--trial-seconds', '0', ...more]);
   expect([code, err]).toEqual([0, '']);
   const { check, review } = parse(folder.read(PATH)).jobs;
   const steps: string[] = check.steps.map((step: Record<string, string>) =>
