@@ -88,7 +88,7 @@ export function sizeObstacle(context: TrialContext, { config, expectation, limit
   const timeLimit: Proposal = {
     kind: 'time-limit',
     line: expectLine('holds', { ...limits, timeLimit: seconds }),
-    effect: `Passes after ${seconds} s without a violation, so it misses the bugs that take longer to find.`,
+    effect: `Passes after ${seconds} s without a violation, so it misses the bugs that take longer to find. A model that ends sooner gets no limit.`,
   };
   const simulate: Proposal = {
     kind: 'simulate',

@@ -96,7 +96,9 @@ function obstacleIn(context: TrialContext, trial: Trial, model: ConfigModel, row
     trial.original,
     appliedIn(trial).filter(({ kind }) => kind === 'module'),
   );
-  const isStated = orUndefined(() => modelOf(context, asWritten))?.isStated === true;
+  const written = orUndefined(() => modelOf(context, asWritten));
+  // An earlier run may have written `holds` only to attach a limit.
+  const isStated = written?.isStated === true && (written.expectation.verdict !== 'holds' || limitsText(written.limits) === '');
   if (row.status === 'unexpected') return verdictObstacle(context, draftOf(trial), model, row, isStated);
   if (!wasTooLarge(row)) return errorObstacle(context, draftOf(trial), row);
   // A user who has set a limit or expects a violation has already decided how the model ends.
@@ -120,7 +122,9 @@ async function answered(trial: Trial, found: Obstacle, host: TrialHost): Promise
   if (chosen === undefined) {
     const hidesMore = first !== undefined && ['module', 'library', 'no-deadlock'].includes(first.kind);
     const goesOn = host.looksAhead && hidesMore && !trial.confirmed.some(({ kind }) => kind === 'deadlock');
-    return { ...trial, open: [...trial.open, obstacle], isDone: !goesOn };
+    // With the time limit saved, the next run would make only a brief trial, and would not meet this obstacle again.
+    const confirmed = trial.confirmed.filter(({ kind }) => kind !== 'time-limit');
+    return { ...trial, confirmed, open: [...trial.open, obstacle], isDone: !goesOn };
   }
   // A violation needs no further trial, because the same search has just found it.
   const isDone = chosen.kind === 'skip' || chosen.kind === 'violation';

@@ -75,7 +75,7 @@ describe('lockstep check FOLDER', () => {
     expect(out).toMatch(/^ok +more\/M-live.cfg +M +violates Ends +4 /m);
     expect(out).toContain('Not TLC configurations: setup.cfg\n');
     expect(lastLine(out)).toMatch(
-      /^5 of 5 configurations in \. ended as expected .* 1 slow \(add --include slow\), 1 skipped \(add --include all\)\. Audited \d+ states/,
+      /^5 of 5 configurations in \. ended as expected .* 1 slow \(add --include slow\), 1 skipped \(add --include all\)\. Not run: M_slow.cfg, M_walks.cfg\. Audited \d+ states/,
     );
     expect(code).toBe(0);
     expect(folder.read('r.xml')).toContain('tests="7" failures="0" errors="0" skipped="2"');

@@ -130,6 +130,6 @@ it.each([
 ])('writes nothing if it cannot write a right workflow (%#)', async (files, reason) => {
   folder.write(files);
   const before = folder.list();
-  expect(await folder.run(['init', '--ci'])).toMatchObject({ code: 1, err: expect.stringContaining(reason) });
+  expect(await folder.run(['init', '--ci', '--trial-seconds', '0'])).toMatchObject({ code: 1, err: expect.stringContaining(reason) });
   expect(folder.list()).toEqual(before);
 });
