@@ -80,6 +80,11 @@ export class Properties {
     return summaryOf(this.program.model, this.checked, others);
   }
 
+  /** True if a checked property of states or steps reads this variable. */
+  reads(variable: number): boolean {
+    return this.checked.some(({ scope, x }) => scope !== 'start' && this.analysis.variables(x).includes(variable));
+  }
+
   /** Stops checking the properties of states and steps that read one of these variables. */
   skipReading(variables: ReadonlySet<number>): void {
     this.checked = this.checked.filter(({ scope, x }) => scope === 'start' || !this.analysis.variables(x).some((v) => variables.has(v)));

@@ -25,7 +25,7 @@ import { refusingGuards } from '../replay/guards.ts';
 import { type Branch, branchesOf, namesOf, passedAs } from './branches.ts';
 import { Choices, chosenNames } from './choices.ts';
 import { fromJson } from './json.ts';
-import { Locality } from './locality.ts';
+import { ANY_SERVER, Locality } from './locality.ts';
 import type { FalseGuard } from './result.ts';
 import type { State } from './specification.ts';
 
@@ -144,6 +144,11 @@ export class Actions {
       const op = branch.actions.find(({ name }) => name === action)?.op;
       return op === undefined || new Locality(passedAs(branch, op, first), messages).holdsFor(branch);
     });
+  }
+
+  /** True if steps only add to this set, and more elements never take a step away. */
+  isMonotonic(variable: number): boolean {
+    return this.branches.every((branch) => new Locality(ANY_SERVER, [variable]).holdsFor(branch));
   }
 
   /** Finds what keeps a call from being taken in any of these states. */

@@ -44,10 +44,9 @@ export class ServersApart {
   /** @throws Stuck if no behaviour explains the logs, and otherwise Undecided */
   run(): never {
     const { evaluator, maxStates, timeline, unlogged } = this.pass;
-    const { heap } = evaluator.actions.model;
     this.initial = evaluator.initialStates(maxStates);
     this.network = this.initial[0] ?? [];
-    this.messages = [...this.network.keys()].filter((v) => this.initial.every((state) => heap.isSet(state[v] ?? 0)));
+    this.messages = evaluator.setsIn(this.initial);
     const startsAlike = this.initial.every((state) => this.messages.every((v) => state[v] === this.network[v]));
     if (unlogged > 0 || this.initial.length > maxStates || !startsAlike) throw undecided();
     this.positions = timeline.start().map((cursor) => ({ cursor, servers: new Map() }));

@@ -34,6 +34,10 @@ export class Checks {
     return this.properties.error;
   }
 
+  reads(variable: number): boolean {
+    return this.properties.reads(variable);
+  }
+
   atStart(values: State): Violated | undefined {
     const start = { values };
     return named(this.properties.violated('start', start, start, false) ?? this.properties.violated('state', start, start, false));

@@ -1,7 +1,8 @@
 /** Finds the steps of an unchanged specification that fit a line of an ordinary log. Each pass over the logs has its own evaluator. */
-import { TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
+import { K_SET, TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
+import { getOrCompute } from '../../support/index.ts';
 import { Actions, type CallStep, type Signature } from './actions.ts';
-import { Checks } from './checks.ts';
+import { Checks, type Violated } from './checks.ts';
 import { type Entry, unknownAt } from './entry.ts';
 import { matches, toJson } from './json.ts';
 import { Mapping, type MappingOptions } from './mapping.ts';
@@ -14,6 +15,7 @@ export type EvaluatorOptions = MappingOptions & Partial<Pick<Limits, 'garbage' |
 
 /** Unused values are also discarded at this size of the heap, because each version of a growing set is one large value. */
 const GARBAGE_BYTES = 2 ** 28;
+const MAX_HARMLESS = 100_000;
 
 export class Evaluator {
   readonly files: SpecificationFiles;
@@ -28,6 +30,9 @@ export class Evaluator {
   private readonly unrelated: Set<string> = new Set();
   /** The actions with a step that matched a line. */
   private readonly taken: Set<string> = new Set();
+  /** The variables that the properties read, and their values in recent steps that violated none. */
+  private readonly watched: readonly number[];
+  private readonly harmless: Set<string> = new Set();
   private initial: State = [];
   private renewAt: number;
   private renewAtBytes: number = GARBAGE_BYTES;
@@ -42,6 +47,7 @@ export class Evaluator {
     this.signatures = signatures;
     this.initName = model.init?.name ?? '';
     this.variables = model.module.variables.map(({ name }) => name);
+    this.watched = [...this.variables.keys()].filter((v) => this.checks.reads(v));
     this.mapping = new Mapping(options, this.variables, new Map([[this.initName, start], ...signatures]));
     this.renewAt = model.heap.count + (options.garbage ?? LIMITS.garbage);
   }
@@ -55,6 +61,23 @@ export class Evaluator {
     if (states[0] === undefined) throw new OutOfBounds('the specification has no initial state');
     this.initial = states[0];
     return states;
+  }
+
+  /** The variables that are finite sets in all of these states. */
+  setsIn(states: readonly State[]): readonly number[] {
+    const { heap } = this.actions.model;
+    return [...this.variables.keys()].filter((v) => states.every((state) => heap.kind(state[v] ?? 0) === K_SET));
+  }
+
+  /** The first property that a step violates. */
+  violated(from: State, to: State): Violated | undefined {
+    // The orders of merged lines mostly differ in variables that no property reads, such as the messages.
+    const key = this.watched.map((v) => `${from[v]} ${to[v]}`).join();
+    if (this.harmless.has(key)) return undefined;
+    const property = this.checks.atStep(from, to);
+    if (this.harmless.size >= MAX_HARMLESS) this.harmless.clear();
+    if (property === undefined) this.harmless.add(key);
+    return property;
   }
 
   /** The steps that a line's action allows. A line without an action may also show an unchanged state. @throws Unknown */
@@ -72,7 +95,14 @@ export class Evaluator {
 
   /** The states to which a line can lead. @throws Unknown */
   after(entry: Entry, state: State): readonly State[] {
-    const fitting = this.steps(entry, state).filter((step) => this.mismatches(entry, step).length === 0);
+    const { heap } = this.actions.model;
+    let fitting = this.steps(entry, state).filter((step) => this.wrongArguments(entry, step).length === 0);
+    for (const shown of entry.seen) {
+      // Many steps may share a large value.
+      const known = new Map<number | undefined, boolean>();
+      const fits = (to: State): boolean => this.shown.mismatch(heap, shown, entry.owners, to, this.initial) === undefined;
+      fitting = fitting.filter((step) => getOrCompute(known, step.state[shown.variable], () => fits(step.state)));
+    }
     for (const { branch } of fitting) {
       for (const { name } of branch?.actions ?? []) this.taken.add(name);
       if (entry.action !== undefined) for (const name of branch?.alongside ?? []) this.taken.add(name);
@@ -81,17 +111,15 @@ export class Evaluator {
   }
 
   /** Compares the logged arguments and variables with a step. */
-  mismatches({ parameters, seen, owners }: Entry, { state, args }: CallStep): readonly Mismatch[] {
+  mismatches(entry: Entry, step: CallStep): readonly Mismatch[] {
     const { heap } = this.actions.model;
-    const found: Mismatch[] = [];
-    Object.entries(parameters).forEach(([name, log], i) => {
-      if (!matches(heap, log, args[i] ?? 0)) found.push({ name, log, value: args[i] });
-    });
-    for (const shown of seen) {
-      const mismatch = this.shown.mismatch(heap, shown, owners, state, this.initial);
-      if (mismatch !== undefined) found.push(mismatch);
-    }
-    return found;
+    const variables = entry.seen.flatMap((shown) => this.shown.mismatch(heap, shown, entry.owners, step.state, this.initial) ?? []);
+    return [...this.wrongArguments(entry, step), ...variables];
+  }
+
+  private wrongArguments({ parameters }: Entry, { args }: CallStep): readonly Mismatch[] {
+    const all = Object.entries(parameters).map(([name, log], i) => ({ name, log, value: args[i] ?? 0 }));
+    return all.filter(({ log, value }) => !matches(this.actions.model.heap, log, value));
   }
 
   /** Tells the mapping which arguments a line may have omitted, so that it can recognize them in ignored fields. */
@@ -126,6 +154,7 @@ export class Evaluator {
     const { heap } = this.actions.model;
     const find = unpackValues(heap, packer.packed());
     const copyOf = (state: State): State => packed.get(state)?.map(find) ?? [];
+    this.harmless.clear();
     this.initial = copyOf(this.initial);
     this.renewAt = nextRenewal(heap.count, { ...LIMITS, ...this.options });
     this.renewAtBytes = Math.max(GARBAGE_BYTES, 2 * heap.bytes());

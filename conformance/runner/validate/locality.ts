@@ -33,6 +33,9 @@ function isPrim(x: Arg, op: string): x is XOf<'prim'> {
   return x.k === 'prim' && x.op === op;
 }
 
+/** In place of a server, this restricts only the use of the messages. */
+export const ANY_SERVER: unique symbol = Symbol('any server');
+
 export class Locality {
   private readonly server: unknown;
   private readonly messages: readonly number[];
@@ -46,7 +49,12 @@ export class Locality {
   }
 
   holdsFor(branch: Branch): boolean {
-    const formula = branch.formula((_, body) => body);
+    // A line may show an argument that the action never uses.
+    const formula = branch.formula((op, body) => {
+      const { loc } = op;
+      const items = op.params.filter(({ arity }) => arity === 0).map((sym): X => ({ k: 'ref', sym, loc }));
+      return { k: 'prim', op: '/\\', args: [body, { k: 'tuple', items, loc }], loc };
+    });
     return this.isAction(formula, new Map());
   }
 
@@ -68,12 +76,12 @@ export class Locality {
   private isUnchanged(formula: X, outer: Scope): boolean {
     const { x, scope } = unfolded(formula, outer);
     if (x.k === 'tuple') return x.items.every((item) => this.isUnchanged(item, scope));
-    return variableOf(x, scope) !== undefined || this.isValue(x, scope);
+    return this.variableOf(x, scope) !== undefined || this.isValue(x, scope);
   }
 
   private isAssignment(left: X, right: X, outer: Scope): boolean {
     const { x, scope } = unfolded(left, outer);
-    const variable = isPrim(x, "'") && x.args[0] ? variableOf(x.args[0], scope) : undefined;
+    const variable = isPrim(x, "'") && x.args[0] ? this.variableOf(x.args[0], scope) : undefined;
     return variable !== undefined && this.isUpdate(variable, right, outer);
   }
 
@@ -92,7 +100,7 @@ export class Locality {
     }
     if (isPrim(x, '\\cup') && this.messages.includes(variable))
       return x.args.some(isUpdate) && x.args.every((part) => isUpdate(part) || isValue(part));
-    return variableOf(x, scope) === variable;
+    return this.variableOf(x, scope) === variable;
   }
 
   /** For a set that can only grow with the messages. */
@@ -100,16 +108,16 @@ export class Locality {
     const { x, scope } = unfolded(formula, outer);
     if (x.k === 'setFilter') return this.isReceived(x.bound.set, scope) && this.isValue(x.body, scope);
     if (x.k === 'setMap') return x.bounds.every(({ set }) => this.isReceived(set, scope)) && this.isValue(x.body, scope);
-    return this.messages.includes(variableOf(x, scope) ?? -1);
+    return this.messages.includes(this.variableOf(x, scope) ?? -1);
   }
 
   /** For an expression that depends only on the server's own values. */
   private isValue(formula: Arg, outer: Scope): boolean {
     const { x, scope } = unfolded(formula, outer);
-    if (x.k === 'opArg' || isPrim(x, 'ENABLED') || variableOf(x, scope) !== undefined) return false;
+    if (x.k === 'opArg' || isPrim(x, 'ENABLED') || this.variableOf(x, scope) !== undefined) return false;
     if (x.k === 'fcnApply' && this.isServer(x.arg, scope)) {
       const [fn = x.fn] = isPrim(x.fn, "'") ? x.fn.args : [];
-      if (variableOf(fn, scope) !== undefined) return true;
+      if (this.variableOf(fn, scope) !== undefined) return true;
     }
     // An operator that was passed to an unfolded definition has not been examined.
     let holds = calledBy(x).every((op) => (op.k === 'op' ? this.isOperator(op, scope) : !scope.has(op)));
@@ -132,9 +140,11 @@ export class Locality {
     const { x } = unfolded(formula, scope);
     return x.k === 'ref' && x.sym === this.server;
   }
-}
 
-function variableOf(formula: Arg, scope: Scope): number | undefined {
-  const { x } = unfolded(formula, scope);
-  return x.k === 'ref' && x.sym.k === 'var' ? x.sym.index : undefined;
+  /** Undefined for other expressions, and for the variables that may be used freely. */
+  private variableOf(formula: Arg, scope: Scope): number | undefined {
+    const { x } = unfolded(formula, scope);
+    if (x.k !== 'ref' || x.sym.k !== 'var') return undefined;
+    return this.server !== ANY_SERVER || this.messages.includes(x.sym.index) ? x.sym.index : undefined;
+  }
 }

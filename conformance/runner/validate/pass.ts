@@ -12,9 +12,12 @@ export interface PassOptions extends EvaluatorOptions, TimeOptions {
   readonly unlogged?: number | undefined;
   /** A full search stops if there are more candidates. */
   readonly maxStates?: number | undefined;
+  /** A beam search sets messages aside once they are this many lines old. */
+  readonly messageAge?: number | undefined;
 }
 
 export const MAX_CANDIDATES = 10_000;
+const MESSAGE_AGE = 250;
 
 export interface PassResult extends ValidationResult {
   /** True if another kind of search may still decide. */
@@ -28,6 +31,7 @@ export class Pass {
   readonly timeline: Timeline;
   readonly unlogged: number;
   readonly maxStates: number;
+  readonly messageAge: number;
   readonly isMerged: boolean;
   /** The number of explained lines. */
   events = 0;
@@ -43,6 +47,7 @@ export class Pass {
     this.timeline = new Timeline(logs, this.evaluator, options);
     this.unlogged = options.unlogged ?? 0;
     this.maxStates = options.maxStates ?? MAX_CANDIDATES;
+    this.messageAge = options.messageAge ?? MESSAGE_AGE;
     this.isMerged = logs.length > 1;
     this.onProgress = onProgress;
   }

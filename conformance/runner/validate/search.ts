@@ -6,6 +6,7 @@
  */
 import { groupBy, grouped } from '../../support/index.ts';
 import { propertyTitle } from '../project/properties.ts';
+import { Archive } from './archive.ts';
 import type { Violated } from './checks.ts';
 import { type Entry, unknownAt } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
@@ -13,7 +14,7 @@ import type { Pass } from './pass.ts';
 import { rejection, unexplained } from './rejection.ts';
 import type { State } from './specification.ts';
 import { Stuck, Undecided } from './stops.ts';
-import type { Advance, Cut } from './timeline.ts';
+import type { Advance, Cursor, Cut } from './timeline.ts';
 
 export interface Beam {
   readonly width: number;
@@ -41,6 +42,7 @@ export class Search {
   private readonly beam: Beam | undefined;
   private readonly firstLine: Place;
   private candidates: readonly Candidate[] = [];
+  private archive: Archive | undefined;
 
   constructor(pass: Pass, beam?: Beam) {
     this.pass = pass;
@@ -51,14 +53,11 @@ export class Search {
 
   /** Returns if the logs are explained. @throws Stuck, Unknown, Undecided, OutOfBounds */
   run(): void {
-    const { evaluator } = this;
     this.start();
     while (this.takeLine()) {
       this.pass.events += 1;
       this.pass.reportProgress();
-      if (!evaluator.hasGarbage) continue;
-      const copyOf = evaluator.renew(this.candidates.map(({ state }) => state));
-      this.candidates = this.candidates.map((one) => ({ ...one, state: copyOf(one.state) }));
+      this.tidy();
     }
     const violation = this.candidates.find((one) => one.violation !== undefined)?.violation;
     if (violation === undefined || this.pass.events === 0) return;
@@ -71,11 +70,24 @@ export class Search {
     const { evaluator, pass } = this;
     const cut = pass.timeline.start();
     const all: Candidates = new Map();
-    for (const state of evaluator.initialStates(pass.maxStates)) {
+    const initial = evaluator.initialStates(pass.maxStates);
+    if (this.beam !== undefined) this.archive = new Archive(evaluator, initial);
+    for (const state of initial) {
       const property = evaluator.checks.atStart(state);
       this.add(all, { cut, state, isClean: property === undefined, violation: property && { property, at: undefined } }, this.firstLine);
     }
     this.candidates = [...all.values()];
+  }
+
+  /** Sets old messages aside, and frees unused values. */
+  private tidy(): void {
+    const { archive, evaluator, pass } = this;
+    const states = (): readonly State[] => this.candidates.map(({ state }) => state);
+    if (archive !== undefined && pass.events % pass.messageAge === 0) this.candidates = mapStates(this.candidates, archive.age(states()));
+    if (!evaluator.hasGarbage) return;
+    const copyOf = evaluator.renew([...states(), ...(archive?.values ?? [])]);
+    this.candidates = mapStates(this.candidates, copyOf);
+    archive?.renew(copyOf);
   }
 
   /** @returns false at the end of the logs */
@@ -83,16 +95,10 @@ export class Search {
     const { beam, pass } = this;
     const [oldest] = pass.timeline.advances(this.candidates[0]?.cut ?? []);
     if (oldest === undefined) return false;
-    const before = oldest.entry.isStart ? this.candidates : this.afterUnlogged(oldest.entry);
-    const after: Candidates = new Map();
-    for (const from of before) {
-      for (const advance of pass.timeline.advances(from.cut)) if (this.extend(from, advance, after) && beam?.keepsOrder) break;
-      if (beam !== undefined && after.size >= beam.width) break;
-    }
-    const all = [...after.values()];
+    const all = this.withOldMessages(oldest.entry);
     const [first] = all;
     if (first === undefined && beam !== undefined) throw new Undecided({ ...placeOf(oldest.entry), event: undefined }, 'ends the beam');
-    if (first === undefined) throw this.stuck(before);
+    if (first === undefined) throw this.stuck(this.afterUnlogged(this.candidates, oldest.entry));
     if (first.violation !== undefined && !all.some(({ isClean }) => isClean)) {
       const { property: violated, at = oldest.entry } = first.violation;
       const message = `${propertyTitle(violated)} is violated at or before this line, and no behaviour explains the log without a violation`;
@@ -101,6 +107,31 @@ export class Search {
     pass.widest = Math.max(pass.widest, all.length);
     this.candidates = all.slice(0, beam?.width);
     return true;
+  }
+
+  /** The next candidates. Messages that were set aside are lent back only if no line fits without them, or if a line shows them. */
+  private withOldMessages(oldest: Entry): readonly Candidate[] {
+    const { archive, candidates } = this;
+    if (archive === undefined || archive.size === 0) return this.successors(candidates, oldest);
+    const showsMessages = ({ here }: Cursor): boolean => here.entry?.seen.some(({ variable }) => archive.holds(variable)) === true;
+    const needsAll = candidates.some(({ cut }) => cut.some(showsMessages));
+    let found = needsAll ? [] : this.successors(candidates, oldest);
+    for (let count = needsAll ? archive.size : 1; found.length === 0 && count < 2 * archive.size; count *= 2) {
+      const batch = archive.newest(count);
+      const lent = mapStates(candidates, (state) => archive.with(state, batch));
+      found = mapStates(this.successors(lent, oldest), (state) => archive.without(state, batch));
+    }
+    return found;
+  }
+
+  private successors(candidates: readonly Candidate[], oldest: Entry): readonly Candidate[] {
+    const { beam, pass } = this;
+    const after: Candidates = new Map();
+    for (const from of this.afterUnlogged(candidates, oldest)) {
+      for (const advance of pass.timeline.advances(from.cut)) if (this.extend(from, advance, after) && beam?.keepsOrder) break;
+      if (beam !== undefined && after.size >= beam.width) break;
+    }
+    return [...after.values()];
   }
 
   /** Adds the candidates to which a line leads. @returns false if there are none */
@@ -117,12 +148,12 @@ export class Search {
   }
 
   /** Returns the candidates together with all states that unlogged steps reach from them. */
-  private afterUnlogged(next: Entry): readonly Candidate[] {
+  private afterUnlogged(candidates: readonly Candidate[], next: Entry): readonly Candidate[] {
     const { unlogged, maxStates } = this.pass;
-    if (unlogged === 0) return this.candidates;
+    if (unlogged === 0 || next.isStart) return candidates;
     const anyStep: Entry = { ...next, action: undefined, parameters: {}, chosen: {} };
     const all: Candidates = new Map();
-    let level = this.candidates.filter((one) => this.add(all, one, next));
+    let level = candidates.filter((one) => this.add(all, one, next));
     for (let depth = 0; depth < unlogged && level.length > 0; depth++) {
       level = level.flatMap((from) => {
         const steps = all.size > maxStates ? [] : this.evaluator.steps(anyStep, from.state).filter(({ state }) => state !== from.state);
@@ -133,7 +164,7 @@ export class Search {
   }
 
   private moved({ cut, state: before, isClean, violation }: Candidate, state: State, at: Entry): Candidate {
-    const property = isClean ? this.evaluator.checks.atStep(before, state) : undefined;
+    const property = isClean ? this.evaluator.violated(before, state) : undefined;
     return { cut, state, isClean: isClean && property === undefined, violation: violation ?? (property && { property, at }) };
   }
 
@@ -168,6 +199,10 @@ export class Search {
     const blocked = this.pass.timeline.advances(cut).map(({ entry }) => ({ entry, states }));
     return rejection(this.evaluator, blocked);
   }
+}
+
+function mapStates(candidates: readonly Candidate[], f: (state: State) => State): readonly Candidate[] {
+  return candidates.map((one) => ({ ...one, state: f(one.state) }));
 }
 
 function keyOf(cut: Cut): string {
