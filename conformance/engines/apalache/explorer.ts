@@ -32,12 +32,21 @@ const ATTEMPTS = 5;
 const TAIL = 40;
 const START_SECONDS = 60;
 
+const OPEN_PORT =
+  "Apalache's explorer server listens on all network interfaces, without authentication, and has no option for the address. " +
+  'Anyone who reaches its port can read and change your sessions. Use a firewall, or a container without a network.';
+
 /**
  * Starts an explorer server, runs `work` with it, and stops it.
+ *
+ * **The server listens on all network interfaces, without authentication,** because Apalache has no option for the address. Anyone who reaches its
+ * port can read and change your sessions, and run other specifications. So use a firewall, or a container without a network.
+ * Each call emits a process warning with the code `LOCKSTEP_OPEN_PORT`.
  * @param path the folder of an unpacked release, or the launcher `apalache-mc`
  * @throws EngineFailure if the server does not start, or exits before `work` is done
  */
 export async function withExplorer<T>(path: string, options: ExplorerOptions, work: (explorer: Explorer) => Promise<T>): Promise<T> {
+  process.emitWarning(OPEN_PORT, { type: 'Lockstep', code: 'LOCKSTEP_OPEN_PORT' });
   for (let attempt = 1; ; attempt++) {
     const done = await withServer(launcherOf(path), options, work);
     if (done !== 'taken') return done.value;

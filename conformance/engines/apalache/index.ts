@@ -1,6 +1,6 @@
 /**
  * A typed API for Apalache, the symbolic model checker for TLA+: its commands and its explorer server. A call leaves no process or file behind, even if
- * the calling process is killed. Apalache must be installed. Version 0.62 is tested, and needs Java 17 or later.
+ * the calling process is killed. Apalache must be installed. `lockstep engines install` provides the pinned version, which needs Java 17 or later.
  *
  * ```ts
  * const checker = apalache('/opt/apalache');
@@ -52,7 +52,7 @@ export interface Intermediate {
 export interface Apalache {
   /** The path of the program. */
   readonly launcher: string;
-  /** The version, such as 0.62.1. */
+  /** The version, such as 0.61.0. */
   version(options?: RunOptions): Promise<string>;
   /** Checks all behaviours up to a length. @param spec the path of the module @throws RangeError if an option is invalid */
   check(spec: string, options?: CheckOptions & RunOptions): Promise<Result<CheckOutcome>>;

@@ -1,5 +1,5 @@
 /** The client of Apalache's explorer server, tested with fake servers. It trusts only its own child process, and validates replies. */
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { EngineFailure, type Explorer, RpcError, validateTrace, withExplorer } from '../../../../conformance/engines/apalache/index.ts';
 import { launcherThat, temporaryFolder } from './support.ts';
 
@@ -16,7 +16,7 @@ const serverThat = (answer: string, ready = READY): string => `
       if (call.method === 'health') return reply({ status: 'OK' });
       ${answer}
     });
-  }).listen(port, () => { ${ready} });`;
+  }).listen(port, '127.0.0.1', () => { ${ready} });`;
 
 const LOADED = `{ sessionId: '1', snapshotId: 0, specParameters: { initTransitions: [{ index: 0, labels: ['I'] }],
   nextTransitions: [{ index: 0, labels: [] }, { index: 1, labels: [] }], stateInvariants: [], actionInvariants: [] } }`;
@@ -26,7 +26,19 @@ const explore = <T>(text: string, work: (explorer: Explorer) => Promise<T>, star
 
 const load = (explorer: Explorer) => explorer.loadSpec({ sources: ['---- MODULE é ----'], invariants: ['A'] });
 
+beforeEach(() => {
+  const warning = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  return () => warning.mockRestore();
+});
+
 describe('the explorer', () => {
+  it('withExplorer warns that the server listens on all interfaces, before it starts the server', async () => {
+    const running = explore(serverThat('reply({})'), async () => {});
+    const warnings = [...vi.mocked(process.emitWarning).mock.calls];
+    await running;
+    expect(warnings).toEqual([[expect.stringContaining('all network interfaces'), { type: 'Lockstep', code: 'LOCKSTEP_OPEN_PORT' }]]);
+  });
+
   it("the client for Apalache's server loads a specification, sends calls as JSON-RPC and returns their results", async () => {
     const text = serverThat(`if (call.method === 'loadSpec') return reply({ ...${LOADED}, });
       if (call.method === 'query') return reply({ trace: null, state: { x: true }, operatorValue: call.params });
