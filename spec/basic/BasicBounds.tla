@@ -20,17 +20,25 @@ Bounded ==
         /\ Len(log[i]) <= MaxIndex
 
 \* Values for Electable, which a configuration cannot express.
+\* @type: Seq(Set($server));
 OneTerm == <<{s1}>>
+\* @type: Seq(Set($server));
 Rivals == <<{s1, s2}>>
+\* @type: Seq(Set($server));
 InTurn == <<{s1}, {s2}>>
+\* @type: Seq(Set($server));
 Again == <<{s1}, {s1}>>
+\* @type: Seq(Set($server));
 ThenRivals == <<{s1}, {s1, s2}>>
 TwiceInTurn == InTurn \o InTurn
-Anybody == [t \in 1 .. 6 |-> Server]
+\* @type: Seq(Set($server));
+Anybody == <<Server, Server, Server, Server, Server, Server>>
 
 \* Besides requests for votes, only these messages are sent. Each is <<type, from, to, term>>.
+\* @type: Set(<<Str, $server, $server, Int>>) => Bool;
 Only(allowed) ==
     \A m \in msgs : m.type = "RequestVote" \/ <<m.type, m.from, m.to, m.term>> \in allowed
+\* @type: ($server, $server, Int) => <<Str, $server, $server, Int>>;
 Vote(i, j, t) == <<"RequestVoteResponse", i, j, t>>
 
 OnlyVotes == Only({Vote(i, j, t) : i, j \in Server, t \in 1 .. MaxTerm})

@@ -11,26 +11,38 @@
 \* time. A step includes its write to disk, which comes before its messages leave.
 EXTENDS Integers, FiniteSets, Sequences
 
+\* The types in comments are only for Apalache. The end of the module defines their names.
 CONSTANTS
-    Server,        \* the members of the cluster, which never change
-    Value,         \* the commands that clients submit
-    Nil            \* no server
+    (* @type: Set($server); *) Server,  \* the members of the cluster, which never change
+    (* @type: Set($value);  *) Value,   \* the commands that clients submit
+    (* @type: $server;      *) Nil      \* no server
 
 \* Figure 2, State. Each variable but msgs is a function from a server to that server's value.
+\*   currentTerm   on disk: the latest term that the server has seen
+\*   votedFor      on disk: the candidate that it voted for in that term, or Nil
+\*   log           on disk: its entries, each with a command and the term of its leader
+\*   state         "Follower", "Candidate" or "Leader"
+\*   votesGranted  on a candidate: the servers that have voted for it
+\*   commitIndex   the last index that the server knows to be committed
+\*   lastApplied   the last index that it has applied to its state machine
+\*   matchIndex    on a leader: for each server, the last index known to match the leader's log
+\*   msgs          every message ever sent
 VARIABLES
-    currentTerm,   \* on disk: the latest term that the server has seen
-    votedFor,      \* on disk: the candidate that it voted for in that term, or Nil
-    log,           \* on disk: its entries, each with a command and the term of its leader
-    state,         \* "Follower", "Candidate" or "Leader"
-    votesGranted,  \* on a candidate: the servers that have voted for it
-    commitIndex,   \* the last index that the server knows to be committed
-    lastApplied,   \* the last index that it has applied to its state machine
-    matchIndex,    \* on a leader: for each server, the last index known to match the leader's log
-    msgs           \* every message ever sent
+    (* @type: $server -> Int;              *) currentTerm,
+    (* @type: $server -> $server;          *) votedFor,
+    (* @type: $server -> Seq($entry);      *) log,
+    (* @type: $server -> Str;              *) state,
+    (* @type: $server -> Set($server);     *) votesGranted,
+    (* @type: $server -> Int;              *) commitIndex,
+    (* @type: $server -> Int;              *) lastApplied,
+    (* @type: $server -> ($server -> Int); *) matchIndex,
+    (* @type: Set($message);               *) msgs
 
 termVars     == <<currentTerm, votedFor>>
 electionVars == <<state, votesGranted>>
+\* @type: <<$server -> Int, $server -> Int>>;
 commitVars   == <<commitIndex, lastApplied>>
+\* @type: <<$server -> ($server -> Int)>>;
 leaderVars   == <<matchIndex>>
 vars         == <<termVars, log, electionVars, commitVars, leaderVars, msgs>>
 
@@ -44,6 +56,7 @@ TermAt(i, n) == IF n \in DOMAIN log[i] THEN log[i][n].term ELSE 0
 LastTerm(i) == TermAt(i, Len(log[i]))
 
 \* Figure 2: every request and response carries its sender's term, to expose stale servers (5.1).
+\* @type: (Str, $server, $server, $body) => $message;
 Message(type, i, j, body) ==
     [type |-> type, from |-> i, to |-> j, term |-> currentTerm[i], body |-> body]
 Send(m) == msgs' = msgs \cup {m}
@@ -109,11 +122,13 @@ Timeout(i) ==
 
 \* Section 5.4.1: a candidate's log must not be behind the voter's. One of the voters holds every
 \* committed entry, so the winner does too. The term counts first, since a long log may be stale.
+\* @type: ($body, $server) => Bool;
 UpToDate(last, i) ==
     \/ last.lastLogTerm > LastTerm(i)
     \/ last.lastLogTerm = LastTerm(i) /\ last.lastLogIndex >= Len(log[i])
 
 \* Figure 2, RequestVote RPC (5.1, 5.2): one vote in each term, so that a term has only one leader.
+\* @type: ($server, $message) => Bool;
 Grants(i, m) ==
     /\ m.term = currentTerm[i]
     /\ votedFor[i] \in {Nil, m.from}
@@ -176,6 +191,7 @@ HandlePullEntries(i, j) == \E m \in Received(i, j, "PullEntries") :
 \* Zhou and Mu, PullEntries: a follower uses a response that fits the end of its log. Unlike in
 \* Raft, the source may be in an older term. So a server that has voted for a new leader may still
 \* take the entries of an old one, and holding an entry no longer shows that one follows its leader.
+\* @type: ($server, $message) => Bool;
 Fits(i, m) ==
     /\ state[i] = "Follower"
     /\ m.term <= currentTerm[i]
@@ -254,6 +270,7 @@ Spec == Init /\ [][Next]_vars
 \* THE GUARANTEES OF FIGURE 3
 
 \* Both logs have n entries or more, and the first n are the same.
+\* @type: (Seq($entry), Seq($entry), Int) => Bool;
 Agree(r, s, n) == n <= Len(r) /\ n <= Len(s) /\ \A k \in 1 .. n : r[k] = s[k]
 
 \* A term has at most one leader.
@@ -278,4 +295,17 @@ StateMachineSafety == \A i, j \in Server :
 
 \* What clients rely on follows from these: no server loses an entry that it knows is committed.
 CommittedStays == [][\A i \in Server : Agree(log[i], log'[i], commitIndex[i])]_log
+
+----------------------------------------------------------------------------------------------------
+\* TYPES FOR APALACHE
+
+\* A body contains only the fields of its message's type, so Apalache needs --features=no-rows.
+\* @typeAlias: server = Str;
+\* @typeAlias: value = Str;
+\* @typeAlias: entry = [term: Int, value: $value];
+\* @typeAlias: message = [type: Str, from: $server, to: $server, term: Int, body: $body];
+\* @typeAlias: body = [lastLogIndex: Int, lastLogTerm: Int, voteGranted: Bool,
+\*                     prevLogIndex: Int, prevLogTerm: Int, entries: Seq($entry),
+\*                     sourceCommit: Int];
+BasicPullRaft_typedefs == TRUE
 ====================================================================================================

@@ -9,27 +9,40 @@
 \* time. A step includes its write to disk, which comes before its messages leave.
 EXTENDS Integers, FiniteSets, Sequences
 
+\* The types in comments are only for Apalache. The end of the module defines their names.
 CONSTANTS
-    Server,        \* the members of the cluster, which never change
-    Value,         \* the commands that clients submit
-    Nil            \* no server
+    (* @type: Set($server); *) Server,  \* the members of the cluster, which never change
+    (* @type: Set($value);  *) Value,   \* the commands that clients submit
+    (* @type: $server;      *) Nil      \* no server
 
 \* Figure 2, State. Each variable but msgs is a function from a server to that server's value.
+\*   currentTerm   on disk: the latest term that the server has seen
+\*   votedFor      on disk: the candidate that it voted for in that term, or Nil
+\*   log           on disk: its entries, each with a command and the term of its leader
+\*   state         "Follower", "Candidate" or "Leader"
+\*   votesGranted  on a candidate: the servers that have voted for it
+\*   commitIndex   the last index that the server knows to be committed
+\*   lastApplied   the last index that it has applied to its state machine
+\*   nextIndex     on a leader: for each server, the index of the next entry to send
+\*   matchIndex    on a leader: for each server, the last index known to match the leader's log
+\*   msgs          every message ever sent
 VARIABLES
-    currentTerm,   \* on disk: the latest term that the server has seen
-    votedFor,      \* on disk: the candidate that it voted for in that term, or Nil
-    log,           \* on disk: its entries, each with a command and the term of its leader
-    state,         \* "Follower", "Candidate" or "Leader"
-    votesGranted,  \* on a candidate: the servers that have voted for it
-    commitIndex,   \* the last index that the server knows to be committed
-    lastApplied,   \* the last index that it has applied to its state machine
-    nextIndex,     \* on a leader: for each server, the index of the next entry to send
-    matchIndex,    \* on a leader: for each server, the last index known to match the leader's log
-    msgs           \* every message ever sent
+    (* @type: $server -> Int;              *) currentTerm,
+    (* @type: $server -> $server;          *) votedFor,
+    (* @type: $server -> Seq($entry);      *) log,
+    (* @type: $server -> Str;              *) state,
+    (* @type: $server -> Set($server);     *) votesGranted,
+    (* @type: $server -> Int;              *) commitIndex,
+    (* @type: $server -> Int;              *) lastApplied,
+    (* @type: $server -> ($server -> Int); *) nextIndex,
+    (* @type: $server -> ($server -> Int); *) matchIndex,
+    (* @type: Set($message);               *) msgs
 
 termVars     == <<currentTerm, votedFor>>
 electionVars == <<state, votesGranted>>
+\* @type: <<$server -> Int, $server -> Int>>;
 commitVars   == <<commitIndex, lastApplied>>
+\* @type: <<$server -> ($server -> Int), $server -> ($server -> Int)>>;
 leaderVars   == <<nextIndex, matchIndex>>
 vars         == <<termVars, log, electionVars, commitVars, leaderVars, msgs>>
 
@@ -44,6 +57,7 @@ TermAt(i, n) == IF n \in DOMAIN log[i] THEN log[i][n].term ELSE 0
 LastTerm(i) == TermAt(i, Len(log[i]))
 
 \* Figure 2: every request and response carries its sender's term, to expose stale servers (5.1).
+\* @type: (Str, $server, $server, $body) => $message;
 Message(type, i, j, body) ==
     [type |-> type, from |-> i, to |-> j, term |-> currentTerm[i], body |-> body]
 Send(m) == msgs' = msgs \cup {m}
@@ -111,11 +125,13 @@ Timeout(i) ==
 
 \* Section 5.4.1: a candidate's log must not be behind the voter's. One of the voters holds every
 \* committed entry, so the winner does too. The term counts first, since a long log may be stale.
+\* @type: ($body, $server) => Bool;
 UpToDate(last, i) ==
     \/ last.lastLogTerm > LastTerm(i)
     \/ last.lastLogTerm = LastTerm(i) /\ last.lastLogIndex >= Len(log[i])
 
 \* Figure 2, RequestVote RPC (5.1, 5.2): one vote in each term, so that a term has only one leader.
+\* @type: ($server, $message) => Bool;
 Grants(i, m) ==
     /\ m.term = currentTerm[i]
     /\ votedFor[i] \in {Nil, m.from}
@@ -175,6 +191,7 @@ ReturnToFollower(i, j) == \E m \in Received(i, j, "AppendEntries") :
 \* Figure 2, AppendEntries RPC, 1 and 2. A server that has moved on refuses an old leader's entries,
 \* so that leader cannot commit behind the back of a newer one (5.1). And if the entries before the
 \* new ones have the same term, the logs agree up to there (5.3).
+\* @type: ($server, $message) => Bool;
 Accepts(i, m) ==
     /\ m.term = currentTerm[i]
     /\ TermAt(i, m.body.prevLogIndex) = m.body.prevLogTerm
@@ -187,6 +204,7 @@ RejectAppendEntries(i, j) == \E m \in Received(i, j, "AppendEntries") :
 
 \* Figure 2, AppendEntries RPC, 3 and 4 (5.3): new entries replace a conflicting entry and all after
 \* it. A delayed request that brings nothing new must delete nothing, since the rest may be counted.
+\* @type: ($server, Int, Seq($entry)) => Seq($entry);
 Merged(i, prev, entries) ==
     IF \A k \in DOMAIN entries : TermAt(i, prev + k) = entries[k].term THEN log[i]
     ELSE SubSeq(log[i], 1, prev) \o entries
@@ -246,6 +264,7 @@ Spec == Init /\ [][Next]_vars
 \* THE GUARANTEES OF FIGURE 3
 
 \* Both logs have n entries or more, and the first n are the same.
+\* @type: (Seq($entry), Seq($entry), Int) => Bool;
 Agree(r, s, n) == n <= Len(r) /\ n <= Len(s) /\ \A k \in 1 .. n : r[k] = s[k]
 
 \* A term has at most one leader.
@@ -270,4 +289,17 @@ StateMachineSafety == \A i, j \in Server :
 
 \* What clients rely on follows from these: no server loses an entry that it knows is committed.
 CommittedStays == [][\A i \in Server : Agree(log[i], log'[i], commitIndex[i])]_log
+
+----------------------------------------------------------------------------------------------------
+\* TYPES FOR APALACHE
+
+\* A body contains only the fields of its message's type, so Apalache needs --features=no-rows.
+\* @typeAlias: server = Str;
+\* @typeAlias: value = Str;
+\* @typeAlias: entry = [term: Int, value: $value];
+\* @typeAlias: message = [type: Str, from: $server, to: $server, term: Int, body: $body];
+\* @typeAlias: body = [lastLogIndex: Int, lastLogTerm: Int, voteGranted: Bool,
+\*                     prevLogIndex: Int, prevLogTerm: Int, entries: Seq($entry),
+\*                     leaderCommit: Int, success: Bool, matchIndex: Int];
+BasicRaft_typedefs == TRUE
 ====================================================================================================

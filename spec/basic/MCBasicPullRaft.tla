@@ -2,14 +2,22 @@
 \* BasicPullRaft with the bounds of its models.
 EXTENDS BasicPullRaft
 
-CONSTANTS s1, s2, s3, Electable, MaxIndex, MaxMessages
+CONSTANTS
+    (* @type: $server;           *) s1,
+    (* @type: $server;           *) s2,
+    (* @type: $server;           *) s3,
+    (* @type: Seq(Set($server)); *) Electable,
+    (* @type: Int;               *) MaxIndex,
+    (* @type: Int;               *) MaxMessages
 
 INSTANCE BasicBounds
 
 \* The messages by which server i, in term t, pulls from j, in term u.
+\* @type: ($server, Int, $server, Int) => Set(<<Str, $server, $server, Int>>);
 Pull(i, t, j, u) == {<<"PullEntries", i, j, t>>, <<"PullEntriesResponse", j, i, u>>}
 
 \* The reports of i to j, in any term.
+\* @type: ($server, $server) => Set(<<Str, $server, $server, Int>>);
 Reports(i, j) == {<<"UpdatePosition", i, j, t>> : t \in 0 .. MaxTerm}
 
 \* Server s2 pulls from the leader s1, and reports to it.

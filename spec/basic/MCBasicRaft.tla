@@ -2,11 +2,18 @@
 \* BasicRaft with the bounds of its models.
 EXTENDS BasicRaft
 
-CONSTANTS s1, s2, s3, Electable, MaxIndex, MaxMessages
+CONSTANTS
+    (* @type: $server;           *) s1,
+    (* @type: $server;           *) s2,
+    (* @type: $server;           *) s3,
+    (* @type: Seq(Set($server)); *) Electable,
+    (* @type: Int;               *) MaxIndex,
+    (* @type: Int;               *) MaxMessages
 
 INSTANCE BasicBounds
 
 \* The messages by which leader i sends entries to j in term t.
+\* @type: ($server, $server, Int) => Set(<<Str, $server, $server, Int>>);
 Push(i, j, t) == {<<"AppendEntries", i, j, t>>, <<"AppendEntriesResponse", j, i, t>>}
 
 \* Server s3 elects s1 and then s2, which replaces what s1 wrote.

@@ -18,14 +18,15 @@ it.each([...SPECS, ...CODE])('%s has at most 350 lines of at most 100 columns', 
 
 it.each([SPECS, CODE])('%s and %s are the same text, except for what replaces AppendEntries and nextIndex', (...paths) => {
   const replaced = [...raft, ...pull].filter((name) => !(raft.includes(name) && pull.includes(name)));
-  const own = new RegExp(`${replaced.join('|')}|nextIndex|^leaderVars|^Min\\b|const leader =`);
+  const own = new RegExp(`${replaced.join('|')}|nextIndex|^leaderVars|^Min\\b|const leader =`, 'm');
   const [left, right] = paths.map((path) => {
-    const text = read(path);
-    // The cuts are the header, and the actions between these two.
+    const [text = ''] = read(path).split('@typeAlias: body');
+    // The cuts are the header, the actions between these two, and the types of the messages.
     const [start, rest] = [text.search(/^(EXTENDS|import)/m), text.search(/^(\\\*|\/\*\*) Figure 2, Leaders \(5\.3, 5\.4\.2\)/m)];
     const middle = text.indexOf('\n\n', text.search(/^(function )?ClientRequest/m));
     expect([0, start, middle, rest]).toEqual([0, start, middle, rest].toSorted((a, b) => a - b));
-    return (text.slice(start, middle) + text.slice(rest)).split('\n').filter((line) => !own.test(line));
+    // A type annotation stays with the line that it describes.
+    return (text.slice(start, middle) + text.slice(rest)).split(/(?<!^\\\* @type: .*)\n/m).filter((line) => !own.test(line));
   });
   expect(left?.length).toBeGreaterThan(150);
   expect(right).toEqual(left);
