@@ -103,6 +103,7 @@ function projectFiles(io: Io): readonly string[] {
 
 const CODES: Readonly<Record<ReviewVerdict, number>> = {
   unchanged: EXIT.ok,
+  new: EXIT.ok,
   changed: EXIT.divergence,
   refuted: EXIT.divergence,
   violated: EXIT.safety,

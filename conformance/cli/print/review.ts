@@ -282,6 +282,13 @@ function outcomeText(review: Review, colors: Colors): string {
       if (searched.length === 0 || models.some((model) => model.unproved !== undefined))
         return `${colors.green('UNCHANGED')} No change was found in ${extent}. This is a test, not a proof.`;
       return `${colors.green('UNCHANGED')} No reachable transition changed: ${sizeText(searched)}. The result holds only within the bounds of these models${sampled}.${beyond}`;
+    case 'new': {
+      const added = firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name));
+      const others = isAllNew(review) ? '' : ' No change was found in the other models.';
+      const isTest = tested.length > 0 || models.some((model) => model.unproved !== undefined);
+      const limits = isTest ? 'This is a test, not a proof' : `The result holds only within the bounds of these models${sampled}`;
+      return `${colors.green('NEW')} The binding of ${added} is new, so it has no earlier version.${others} Code and specification agree in ${extent}. ${limits}.`;
+    }
     case 'changed':
       if (compared.length === 0 && changesOf(review).length === 0) return `${colors.yellow('CHANGED')} No steps were compared.`;
       if (compared.length === 0) return `${colors.yellow('CHANGED')} ${actions(review)}; the code was not compared.`;
@@ -297,6 +304,8 @@ function outcomeText(review: Review, colors: Colors): string {
       return `${colors.red('VIOLATED')} ${actions(review)}${changesOf(review).length === 0 ? '' : ', in both code and specification'}.${broken(review)}`;
     case 'incomplete':
       if (compared.length === 0) return `${colors.yellow('INCOMPLETE')} Nothing was compared: ${models[0]?.unread}.`;
+      if (isAllNew(review))
+        return `${colors.yellow('INCOMPLETE')} The binding is new. Code and specification agree in the explored part of the models: ${extent}.`;
       return `${colors.yellow('INCOMPLETE')} No change was found in the explored part of the models: ${extent}.`;
   }
 }
@@ -318,7 +327,12 @@ function broken({ models }: Review): string {
   return names.length === 0 ? '' : ` The specification violates ${names.join(', ')}.`;
 }
 
+function isAllNew({ models }: Review): boolean {
+  return models.every(({ isNew }) => isNew);
+}
+
 function actions(review: Review): string {
+  if (isAllNew(review)) return 'The binding is new';
   const names = [...new Set(changesOf(review).map(({ action }) => action))];
   if (names.length > 0) return `${counted(names.length, 'action')} changed (${names.join(', ')})`;
   return review.models.some(({ leftOut }) => leftOut !== undefined) ? 'The two versions were not fully compared' : 'No step changed';
@@ -397,6 +411,7 @@ export function reviewDocument(review: Review): unknown {
       states: model.states,
       transitions: model.transitions,
       complete: model.complete,
+      ...(model.isNew === true && { isNew: true }),
       refuted: model.refuted,
       difference: model.difference === undefined ? null : linked(model.difference),
       violated: model.violated === undefined ? null : linked(model.violated),
@@ -483,7 +498,7 @@ function exhibitsOf(review: Review): Exhibits {
     models: review.models.map((model) => {
       const { name, binding: of, states, transitions: steps, depth, seconds } = model;
       const verdict = verdictOf(only(review, model));
-      return { name, of, verdict, good: verdict === 'unchanged', states, steps, depth, seconds, bounds: '', levels: [] };
+      return { name, of, verdict, good: ['unchanged', 'new'].includes(verdict), states, steps, depth, seconds, bounds: '', levels: [] };
     }),
     ways: changesOf(review).map(({ action, kind, model, example }) => ({ title: `${action} ${KINDS[kind]} (${model})`, way: example.way })),
   };

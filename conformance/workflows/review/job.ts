@@ -13,9 +13,11 @@ export interface ModelJob extends LinkedModel {
   readonly after: Ready['loaded'];
   /** The title, such as `raft/step`. */
   readonly binding: string;
+  /** Whether the old version lacks the binding. `before` is then the new version too. */
+  readonly isNew: boolean;
   /** The parts that may differ between the versions. `checks` are the properties and the bounds. */
   readonly compares: { readonly code: boolean; readonly spec: boolean; readonly checks: boolean };
-  /** Undefined for Lockstep's own protocols, which read no files. */
+  /** Undefined for Lockstep's own protocols, which read no files, and for a new binding. */
   readonly watched: Watched | undefined;
   /** The reason why equal steps would not show that the code is unchanged, if that is known in advance. */
   readonly doubt: string | undefined;
@@ -49,8 +51,6 @@ export function rootOf({ checkedOut, after }: ModelJob): string {
 export const ONLY_NEW =
   'the code runs in a child process, so only its new version was compared with the specification, and no mutants were tried';
 
-export const NEW_BINDING = 'the binding is new';
-
 export const NOT_CHECKED_OUT = 'a child process runs only in the working tree, so check out the version under review';
 
 /** Steps of one action that changed in the same way in one model. */
@@ -70,6 +70,8 @@ export interface ModelReview {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
+  /** Whether the binding is new, so that its code was compared only with its specification. */
+  readonly isNew?: boolean;
   /** Whether the search or the test ran to its end. */
   readonly complete: boolean;
   readonly changes: readonly ModelChange[];

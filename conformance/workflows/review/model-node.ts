@@ -2,7 +2,7 @@
 import { stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import { bindingOf, OldVersionError } from './bounds-node.ts';
-import { emptyReview, type JobMessage, type ModelJob, type ModelReview, NEW_BINDING } from './job.ts';
+import { emptyReview, type JobMessage, type ModelJob, type ModelReview } from './job.ts';
 import { searchModel } from './search-node.ts';
 import { testModel } from './test-node.ts';
 import { sharedInput, startWatching } from './watch-node.ts';
@@ -12,10 +12,10 @@ export async function work(job: ModelJob, { send, progress, isStopped }: JobCont
   const seconds = stopwatch();
   if (job.watched !== undefined) await startWatching();
   const [before, after] = [await bindingOf(job.before, job), await bindingOf(job.after, job)];
-  if (after === undefined) throw new Error(`internal: there is no binding ${job.binding}`);
+  if (before === undefined || after === undefined) throw new Error(`internal: there is no binding ${job.binding}`);
   send(0);
   const until = Date.now() + job.milliseconds;
-  const nothing = emptyReview(`${job.binding}/${job.model}`, job.binding, job.method);
+  const nothing = { ...emptyReview(`${job.binding}/${job.model}`, job.binding, job.method), isNew: job.isNew };
   const unread = (why: string): ModelReview => ({ ...nothing, seconds: seconds(), unread: why });
   const onProgress = (states: number): boolean => {
     progress(() => states);
@@ -24,7 +24,7 @@ export async function work(job: ModelJob, { send, progress, isStopped }: JobCont
   if (!onProgress(0)) return unread('the time limit was reached');
   const compared = async (): Promise<Partial<ModelReview>> => {
     if (job.method !== 'search') return testModel(job, before, after, { onProgress, onDifference: () => send('differs') });
-    return before === undefined ? { unread: NEW_BINDING } : searchModel(job, { before, after }, onProgress);
+    return searchModel(job, { before, after }, onProgress);
   };
   try {
     const found = { ...nothing, ...(await compared()) };

@@ -57,7 +57,7 @@ export interface Plan {
 
 /**
  * @param entry the module that exports the bindings, relative to the root of the repository
- * @param folder a temporary folder that exists until the review ends @throws TlaError `usage` if a version has no bindings
+ * @param folder a temporary folder that exists until the review ends @throws TlaError `usage` if the bindings cannot be loaded
  */
 export async function planned(repository: Repository, options: ScopeOptions, entry: string, folder: string): Promise<Plan> {
   const { range, model } = options;
@@ -65,8 +65,10 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
   const compiler = loadCompiler();
   const compiled = new CompiledModules(compiler, repository.root);
   const only = isOwnEntry(repository.root, entry) ? isOwnInput : undefined;
-  const first = await versionOf(new Snapshot(repository, range.base, join(folder, 'old'), only), range.names[0], entry, compiled);
+  const base = new Snapshot(repository, range.base, join(folder, 'old'), only);
+  const earlier = isFile(base.root, entry) ? await versionOf(base, range.names[0], entry, compiled) : undefined;
   const second = await versionOf(new Snapshot(repository, range.head, join(folder, 'new'), only), range.names[1], entry, compiled);
+  const first = earlier ?? withoutBindings(base, second);
   compiled.keep();
   const names = allModelsOf(second.bindings).map(({ name }) => name);
   if (allModelsOf(first.bindings).length + names.length === 0) throw usageError(`${entry} exports no binding with a model`);
@@ -100,7 +102,8 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
     const pairing = { ...pairingOf(binding, old, now, changedFiles), isChanged, root: repository.root };
     return { binding, title: titleOf(binding), old, now, pairing, ...scope.modelsFor(binding, isCodeChanged) };
   });
-  const edited = distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
+  // Without an old file of bindings, all the code would seem new.
+  const edited = earlier === undefined ? [] : distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
   return {
     leftOut: found.filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0).map(({ title }) => title),
     notRun: found.flatMap(({ notRun }) => notRun),
@@ -115,7 +118,7 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
       found.flatMap(({ title, pairing }) => (title === binding ? counterpartsFor(pairing, action) : [])),
     besides: scope.besides,
     isChanged,
-    changed: found.flatMap(({ old, now }) => changedIn(old.code, now.code)),
+    changed: earlier === undefined ? [] : found.flatMap(({ old, now }) => changedIn(old.code, now.code)),
   };
 }
 
@@ -138,7 +141,7 @@ type Loaded = Omit<Ready, 'checks'>;
 
 /** Loads the bindings of a version. @throws TlaError `usage` */
 async function versionOf(snapshot: Snapshot, name: string, entry: string, { compile }: CompiledModules): Promise<Loaded> {
-  if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}: there is nothing to compare with`);
+  if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}`);
   const refuse = (error: unknown): never => {
     throw usageError(
       `The bindings in ${name} cannot be loaded by this version of lockstep: ${messageOf(error).replaceAll(snapshot.root, '.')}`,
@@ -152,6 +155,12 @@ async function versionOf(snapshot: Snapshot, name: string, entry: string, { comp
   const twice = allModelsOf(bindings).find((one, i, all) => all.findIndex((other) => other.name === one.name) < i);
   if (twice !== undefined) throw usageError(`Two models in ${name} are named ${twice.name}: give each binding its own \`protocol\``);
   return { ...version, loaded: { url, home }, exported, bindings };
+}
+
+/** The version before the file of bindings was added. */
+function withoutBindings(snapshot: Snapshot, after: Loaded): Loaded {
+  const loaded = { ...after.loaded, home: join(snapshot.root, after.home) };
+  return { ...after, snapshot, loaded, texts: new Map(), imports: new Map(), exported: {}, bindings: [] };
 }
 
 /** The export of a binding: its name, and the index if the export is a list. */

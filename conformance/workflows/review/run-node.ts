@@ -75,15 +75,16 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
 /**
  * `unchanged` means that both versions take the same steps. `changed` means that steps or checks differ, but the new code matches the new specification.
  * `refuted` means that the new code does not match it. `violated` means that the specification violates a property. `incomplete` means that a
- * limit was reached or a model could not run.
+ * limit was reached or a model could not run. `new` means that a new binding matches its specification, and that all others are unchanged.
  */
-export type ReviewVerdict = 'unchanged' | 'changed' | 'refuted' | 'violated' | 'incomplete';
+export type ReviewVerdict = 'unchanged' | 'new' | 'changed' | 'refuted' | 'violated' | 'incomplete';
 
 export function verdictOf({ models, checks }: Review): ReviewVerdict {
   if (models.some((model) => model.refuted > 0)) return 'refuted';
   if (models.some((model) => model.violated !== undefined)) return 'violated';
   if (models.some((model) => model.changes.length > 0) || checks.some(({ mayWeaken }) => mayWeaken)) return 'changed';
-  return models.some((model) => !model.complete) ? 'incomplete' : 'unchanged';
+  if (models.some((model) => !model.complete)) return 'incomplete';
+  return models.some((model) => model.isNew) ? 'new' : 'unchanged';
 }
 
 export async function runReview(request: ReviewRequest, watcher: ReviewWatcher): Promise<Omit<Review, 'command' | 'explorer' | 'seconds'>> {

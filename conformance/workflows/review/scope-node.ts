@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import { isRaftBinding } from '../../clusters/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
 import { type AnyBinding, isDefault, titleOf } from '../../runner/index.ts';
-import { expectedStates, isChild, type Selected } from '../../runner/index-node.ts';
-import { pathIn } from '../../support/index-node.ts';
+import { bindingsAmong, expectedStates, isChild, type Selected } from '../../runner/index-node.ts';
+import { isFile, pathIn } from '../../support/index-node.ts';
 import { allModelsOf, type CheckChange, changedChecks, generatedIn } from './checks-node.ts';
-import { changedDependency, isSameCode, isSelfContained } from './evidence-node.ts';
+import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
+import { isSameCode, isSelfContained } from './evidence-node.ts';
 import type { Method, ModelJob } from './job.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { ReviewRequest } from './request.ts';
@@ -29,8 +30,9 @@ export class Scope {
   private readonly before: Ready;
   private readonly after: Ready;
   private readonly options: ScopeOptions;
+  private readonly changed: readonly string[];
   private readonly isSameCode: boolean;
-  private readonly common: Omit<ModelJob, 'binding' | 'model' | 'method' | 'compares' | 'isExplored'>;
+  private readonly common: Omit<ModelJob, 'binding' | 'model' | 'method' | 'compares' | 'isExplored' | 'isNew'>;
 
   constructor(repository: Repository, before: Ready, after: Ready, ts: Compiler, options: ScopeOptions) {
     const { cwd, range, maxStates, seconds } = options;
@@ -41,6 +43,7 @@ export class Scope {
     this.options = options;
     this.checks = changedChecks(before.checks, after.checks);
     const changed = repository.changed(range);
+    this.changed = changed;
     const hasChild = both.some(({ bindings }) => bindings.some(isChild));
     const isContained = !after.isOwn && !hasChild && both.every((version) => isSelfContained(ts, version));
     // Lockstep's own protocols are pure functions, so their declarations show everything that they use.
@@ -53,13 +56,16 @@ export class Scope {
     const since = (base: string | undefined): readonly string[] =>
       base === undefined ? [] : repository.changed({ base, head: undefined });
     const [old, now] = [since(range.base), since(range.head)];
-    const dependency = isContained ? undefined : (changedDependency(before, working, old) ?? changedDependency(after, working, now));
+    const dependencies = isContained
+      ? []
+      : [...changedDependencies(before.snapshot, working, old), ...changedDependencies(after.snapshot, working, now)];
     const isCheckedOut = range.head === undefined || repository.git('diff', '--name-only', range.head, '--') === '';
     const watched = {
       working,
       snapshots: both.map(({ snapshot }) => snapshot.root),
       changed: [...old, ...now],
       ignored: both.flatMap(({ snapshot }) => [...snapshot.ignored]),
+      dependencies,
       isEdited: others.some((path) => !path.endsWith('.md')),
     };
     this.common = {
@@ -68,7 +74,8 @@ export class Scope {
       folder: repository.fromHere(after.home),
       checkedOut: isCheckedOut ? join(working, after.home) : undefined,
       watched: after.isOwn ? undefined : watched,
-      doubt: dependency && `${dependency} has changed, but both versions ran with the installed packages`,
+      // Lockstep's own protocols are not watched, so every package counts.
+      doubt: after.isOwn ? dependencies.map(ranWithInstalled)[0] : undefined,
       cwd,
       maxStates,
       milliseconds: seconds * 1000,
@@ -98,6 +105,7 @@ export class Scope {
       binding.relation === 'refines' &&
       after.bindings.some((one) => one.spec === binding.spec && one.relation !== 'refines');
     const isExplored = after.isOwn && options.explored.includes(title);
+    const isNew = !this.before.bindings.some((one) => titleOf(one) === title);
     return {
       notRun: affected.filter((one) => !isChosen(one)).map(({ name }) => name),
       jobs: affected.filter(isChosen).map((one) => ({
@@ -109,8 +117,28 @@ export class Scope {
         hasGeneratedStates: generatedIn(one) > 0,
         isExplored: isExplored && one.model.spec === undefined,
         compares: { ...one.compares, spec: one.compares.spec && !isCovered },
+        isNew,
+        ...(isNew && this.withoutOldVersion(one.name)),
       })),
     };
+  }
+
+  /** A new binding is compared only with its specification. That must not hide an edit of a model or a binding that existed before. */
+  private withoutOldVersion(model: string): Pick<ModelJob, 'before' | 'compares' | 'watched' | 'doubt'> {
+    const { before, after, changed } = this;
+    const bindingFiles = ({ snapshot: { root } }: Ready): readonly string[] => {
+      const present = changed.filter((path) => isFile(root, path));
+      const found = bindingsAmong(root, present).bindings.map(({ file }) => file);
+      return present.filter((path) => found.includes(path) || /binding[^/]*\.([cm]?[jt]s|json)$/i.test(path));
+    };
+    const kept = bindingFiles(after);
+    const removed = bindingFiles(before).filter((path) => !kept.includes(path));
+    const edited = filesOf(after, model).filter((path) => changed.includes(path) && before.snapshot.files.has(path));
+    const [doubt] = [
+      ...removed.map((path) => `the binding is new, and was not compared with the removed binding in ${path}`),
+      ...edited.map((path) => `the binding is new, so ${path} was not compared with its earlier version`),
+    ];
+    return { before: after.loaded, compares: { code: false, spec: false, checks: true }, watched: undefined, doubt };
   }
 
   private specificationOf(name: string): Omit<ModelJob['compares'], 'code'> {

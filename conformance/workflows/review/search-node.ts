@@ -197,7 +197,7 @@ class Versions {
     const old = code ? await this.code(before, spec && isSame).catch(blameOldVersion) : undefined;
     const oldSpec = (): Promise<Graph> => this.specification(before).catch(blameOldVersion);
     const said = spec && (!isSame || old?.refuted.size !== 0) ? await oldSpec() : undefined;
-    this.limitBy(old, said);
+    if (!this.job.isNew) this.limitBy(old, said);
     const own = isStuck ? undefined : await this.code(after, true);
     const pairs: GraphPair[] = [];
     if (old !== undefined && own !== undefined) {

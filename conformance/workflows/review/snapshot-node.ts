@@ -20,6 +20,7 @@ import { isFolder, isRegularFile, moduleAddress, packageOf, pathIn } from '../..
 import { Repository, type Selection } from './repository-node.ts';
 
 export const ENGINE_PACKAGE = 'lockstep-consensus';
+export const BINDING_API: RegExp = /^lockstep-consensus\/(live|conformance)$/;
 
 /** One version on disk. Git stores neither installed packages nor ignored files, so these are links to the working tree. */
 export class Snapshot {

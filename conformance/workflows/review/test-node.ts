@@ -28,7 +28,7 @@ import { messageOf } from '../../support/index.ts';
 import { Inspection } from '../conform/inspection.ts';
 import { type Bound, boundAlike, boundTo, namesOf, newModel, OldVersionError, selectedIn } from './bounds-node.ts';
 import { identityOf, Labels } from './graph.ts';
-import { type ModelJob, type ModelReview, NEW_BINDING, NOT_CHECKED_OUT, ONLY_NEW, type OnProgress, rootOf, TimeUp } from './job.ts';
+import { type ModelJob, type ModelReview, NOT_CHECKED_OUT, ONLY_NEW, type OnProgress, rootOf, TimeUp } from './job.ts';
 import { reviewLink } from './links-node.ts';
 import { SampledChanges } from './sampled-node.ts';
 import { type Identity, Recorder, type Trails } from './trails.ts';
@@ -39,13 +39,8 @@ export interface Listener {
   onDifference(): void;
 }
 
-/** @param before undefined if the binding is new @throws TlaError if the new version cannot be loaded */
-export async function testModel(
-  job: ModelJob,
-  before: AnyBinding | undefined,
-  after: AnyBinding,
-  listener: Listener,
-): Promise<Partial<ModelReview>> {
+/** @throws TlaError if the new version cannot be loaded */
+export async function testModel(job: ModelJob, before: AnyBinding, after: AnyBinding, listener: Listener): Promise<Partial<ModelReview>> {
   if (isChild(after) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
   const test = new ModelTest(job, selectedIn(after, job), listener);
   let found: Partial<ModelReview> = {};
@@ -55,7 +50,6 @@ export async function testModel(
     const own = await test.run(version, true);
     found = findingsOf(job, version, own.result);
     if (own.result.verdict !== 'identical') return found;
-    if (before === undefined) return { ...found, leftOut: NEW_BINDING };
     const { leftOut = found.leftOut, ...compared } = await test.compare(before, own);
     return { ...found, ...compared, leftOut, complete: true };
   } catch (error) {

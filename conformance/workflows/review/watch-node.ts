@@ -4,11 +4,12 @@
  */
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
+import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import workerThreads from 'node:worker_threads';
 import { isRegularFile, packageOf, pathIn } from '../../support/index-node.ts';
+import { type DependencyChange, dependencyDoubt } from './dependencies-node.ts';
 import { isInPackage } from './snapshot-node.ts';
 
 export interface Watched {
@@ -19,6 +20,7 @@ export interface Watched {
   /** The files in which a version differs from the working tree. */
   readonly changed: readonly string[];
   readonly ignored: readonly string[];
+  readonly dependencies: readonly DependencyChange[];
   /** Whether a file other than a specification, a model's configuration or Markdown has changed. */
   readonly isEdited: boolean;
 }
@@ -72,6 +74,8 @@ async function loadedModules(): Promise<readonly string[]> {
   session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));
   session.post('Debugger.enable');
   session.disconnect();
+  // V8 does not list native addons and JSON modules.
+  urls.push(...Object.keys(createRequire(import.meta.url).cache));
   return urls.map((url) => (url.startsWith('file:') ? fileURLToPath(url) : url)).filter((file) => isAbsolute(file));
 }
 
@@ -79,16 +83,20 @@ async function loadedModules(): Promise<readonly string[]> {
 export async function sharedInput(watched: Watched): Promise<string | undefined> {
   const modules = new Set((await loadedModules()).filter((file) => preloaded?.has(file) !== true));
   const engine = fs.realpathSync(packageOf().root);
+  const files: string[] = [];
   for (const file of new Set([...modules, ...opened, ...listed])) {
     const real = fs.existsSync(file) ? fs.realpathSync(file) : file;
     // A project may be inside Lockstep's folder.
     const isEngine = ['dist', 'bin', 'conformance', 'src', 'package.json'].some((part) => pathIn(join(engine, part), real) !== undefined);
-    const reason = isEngine ? undefined : doubtAbout(watched, real, modules.has(file), listed.has(file));
+    if (isEngine) continue;
+    // A link and its target may name different packages.
+    files.push(...new Set([file, real]));
+    const reason = doubtAbout(watched, real, modules.has(file), listed.has(file));
     if (reason !== undefined) return reason;
   }
   return hasStartedProgram && watched.isEdited
     ? 'the code starts a process or a thread, which may read the working tree in both versions'
-    : undefined;
+    : dependencyDoubt(watched.dependencies, { files, preloaded: [...(preloaded ?? [])], hasStartedProgram });
 }
 
 function doubtAbout(

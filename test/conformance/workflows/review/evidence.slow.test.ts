@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { nodeArgs } from '../../../../conformance/support/threads.ts';
-import { Dial, type Files, REVIEW } from './support.ts';
+import { Dial, type Edit, type Files, REVIEW } from './support.ts';
 
 /** Runs in a process, because some of the code depends on the current folder. */
 function review({ path }: Dial, range: string = 'HEAD', ...more: readonly string[]): string {
@@ -150,4 +150,72 @@ test("`lockstep review` is inconclusive if an edit stops one of the code's varia
 test('`lockstep review` is inconclusive if an edit makes an action leave a timer running', () => {
   const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { setTimeout(() => dial.x++, 1e9);']);
   expect(review(dial)).toMatch(/Partly compared: Dial\/one.*\nINCOMPLETE/s);
+});
+
+/** A project in which `gear` loads `cog`, and `gone` is not installed. */
+function withPackages(code: string): Dial {
+  const names = ['gear', 'cog', 'data', 'gone', 'styler'];
+  const packages = Object.fromEntries(names.map((name) => [`node_modules/${name}`, { version: `1.0.0-${name}` }]));
+  return new Dial({
+    'package-lock.json': JSON.stringify({ packages }),
+    'bun.lockb': '1',
+    'node_modules/gear/package.json': GEAR,
+    'node_modules/gear/index.js': from('cog'),
+    'node_modules/cog/index.js': 'exports.stride = 1;',
+    'node_modules/data/n.json': '1',
+    'stride.js': code,
+    'typed.ts': "import 'node:events'; export const stride: number = 1;",
+  }).commit();
+}
+
+const update = (name: string): Edit => ['package-lock.json', `1.0.0-${name}`, '2.0.0'];
+const optional = (name: string): string => `export const { stride } = await import(${name}).catch(() => ({ stride: 1 }));`;
+
+test.each<[string, Edit]>([
+  [from('gear'), update('styler')],
+  [from('./typed.ts'), update('cog')],
+  [from('./typed.ts'), ['bun.lockb', '1', '2']],
+])('an update of packages that the code does not load is UNCHANGED (%#)', (code, edit) => {
+  expect(review(withPackages(code).edit(edit))).toMatch(/^UNCHANGED.*exit 0/ms);
+});
+
+test.each([
+  ['gear', 'loads gear', from('gear')],
+  ['cog', 'loads cog', from('gear')],
+  ['data', 'loads data', "import n from 'data/n.json' with { type: 'json' }; export const stride = n;"],
+  ['data', 'loads data', reading("'node_modules/data/n.json'")],
+  ['gone', 'may import gone', optional("'gone'")],
+  ['gone', 'imports a module by a computed name', optional("'go' + 'ne'")],
+])('an update of %s is INCOMPLETE if the code %s (%#)', (name, reason, code) => {
+  expect(review(withPackages(code).edit(update(name)))).toMatch(new RegExp(`the code ${reason}.*\nINCOMPLETE.*exit 21`, 's'));
+});
+
+/** A project whose last commit has everything but the binding. */
+function withFirstBinding(...committed: readonly Edit[]): Dial {
+  const dial = new Dial({ '.gitignore': 'binding.js' }).edit(...committed).commit();
+  return dial.edit(['.gitignore', 'binding.js', '']);
+}
+
+const WALKS: Edit = ['binding.js', "config: 'Dial.cfg'", "config: 'Dial.cfg', walks: { count: 2, depth: 9 }"];
+
+test.each<[RegExp, Edit[]]>([
+  [/^NEW The binding of Dial\/one is new.* agree in 1 model, 4 states.*exit 0/ms, []],
+  [/^NEW .*a test, not a proof.*exit 0/ms, [WALKS]],
+  [/disagree on Turn.*^REFUTED The binding is new.*exit 20/ms, [['stride.js', '1', '2']]],
+  [/^REFUTED.*exit 20/ms, [WALKS, ['stride.js', '1', '2']]],
+  [/^REFUTED.*exit 20/ms, [['binding.js', 'x: 0', 'x: 1']]],
+  [/^VIOLATED .*violates Safe.*exit 12/ms, [['Dial.tla', '== 5', '== 2']]],
+])('a first binding is compared with its specification: %s', (expected, edits) => {
+  expect(review(withFirstBinding(...edits))).toMatch(expected);
+});
+
+test('a first binding is INCOMPLETE at the limit on states, or if the change also edits its model', () => {
+  expect(review(withFirstBinding(), 'HEAD', '--max-states', '2')).toMatch(/^INCOMPLETE.*exit 21/ms);
+  expect(review(withFirstBinding().edit(['Dial.cfg', 'Safe ', '']))).toMatch(/Dial.cfg was not compared.*exit 21/s);
+});
+
+test('a binding that has moved to another file does not pass as new', () => {
+  const dial = new Dial().commit();
+  dial.git('mv', 'binding.js', 'moved.js');
+  expect(review(dial)).toMatch(/removed binding in binding.js.*exit 21/s);
 });
