@@ -88,6 +88,12 @@ describe.each(jobs)('%s', (_, job) => {
     expect(job.permissions).toEqual(rights[0]);
   });
 
+  it('a job that runs the linters of Go and Rust fixes their versions', () => {
+    if (!commands(job).some((line) => line.startsWith('.ci/run'))) return;
+    expect(commands(job).join()).toMatch(/rustup default \d/);
+    expect(job.steps.flatMap((step) => step.with?.['go-version'] ?? [])).toEqual([expect.stringMatching(/^\d/)]);
+  });
+
   it('a workflow job uploads its reports even after a step fails', () => {
     // The site and the package are uploaded only after a successful build.
     const reports = job.steps.filter(({ uses, with: options }) => /upload-(?!pages-)/.test(uses ?? '') && options?.name !== 'package');

@@ -15,7 +15,7 @@ concurrency:
 
 jobs:
   ci:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:
       contents: read
@@ -33,7 +33,7 @@ jobs:
           cache: npm
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: "1.26"
           cache-dependency-path: "**/go.mod"
       - uses: actions/setup-python@v6
         with:
@@ -42,7 +42,8 @@ jobs:
         with:
           distribution: temurin
           java-version: "17"
-      # The runner's image includes Rust.
+      # The versions are fixed, because a new lint would fail an unchanged commit.
+      - run: rustup toolchain install 1.95.0 --profile minimal --component clippy,rustfmt && rustup default 1.95.0
       - run: pip install pytest
       - run: sudo .ci/redis
       - run: .ci/run
@@ -56,12 +57,13 @@ jobs:
       # A pull request from a fork may not write to code scanning; its annotations say the same.
       - uses: github/codeql-action/upload-sarif@v4
         if: ${{ !cancelled() && (github.event_name == 'push' || github.event.pull_request.head.repo.full_name == github.repository) }}
+        continue-on-error: true # a private repository may not have code scanning
         with:
           sarif_file: .ci/out/conform.sarif
           category: lockstep-conform
 
   fast:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     strategy:
       fail-fast: false

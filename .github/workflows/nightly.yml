@@ -16,7 +16,7 @@ concurrency:
 jobs:
   # The full run, without reusing any result. A push runs only the gate, and only on Node 22.
   ci:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 200
     strategy:
       fail-fast: false
@@ -34,7 +34,7 @@ jobs:
           cache: npm
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: "1.26"
           cache-dependency-path: "**/go.mod"
       - uses: actions/setup-python@v6
         with:
@@ -43,14 +43,15 @@ jobs:
         with:
           distribution: temurin
           java-version: "17"
-      # The runner's image includes Rust.
+      # The versions are fixed, because a new lint would fail an unchanged commit.
+      - run: rustup toolchain install 1.95.0 --profile minimal --component clippy,rustfmt && rustup default 1.95.0
       - run: pip install pytest
       - run: sudo .ci/redis
       - run: .ci/run --full
 
   # Only this job runs Apalache on the models that were not written for it.
   engines:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     strategy:
       fail-fast: false
@@ -90,7 +91,7 @@ jobs:
 
   # A push installs only the tarball.
   package:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     strategy:
       fail-fast: false
@@ -109,7 +110,7 @@ jobs:
       - run: npm run -s package-check -- --all-sources
 
   list:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     outputs:
       jobs: ${{ steps.list.outputs.jobs }}
@@ -130,7 +131,7 @@ jobs:
   run:
     needs: list
     name: ${{ matrix.part }} ${{ matrix.protocol }} ${{ matrix.shard }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 360
     strategy:
       fail-fast: false
@@ -153,7 +154,7 @@ jobs:
       - run: npm ci
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: "1.26"
           cache-dependency-path: conformance/bindings/etcd/go.sum
       - uses: actions/setup-java@v5
         if: env.NEEDS_ENGINES == 'true'

@@ -16,7 +16,7 @@ concurrency:
 jobs:
   # A push runs only the gate, so nothing is released until the full run has passed on the tagged commit.
   full:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 200
     env:
       CI_RECORD: "off"
@@ -30,7 +30,7 @@ jobs:
           cache: npm
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: "1.26"
           cache-dependency-path: "**/go.mod"
       - uses: actions/setup-python@v6
         with:
@@ -39,13 +39,14 @@ jobs:
         with:
           distribution: temurin
           java-version: "17"
-      # The runner's image includes Rust.
+      # The versions are fixed, because a new lint would fail an unchanged commit.
+      - run: rustup toolchain install 1.95.0 --profile minimal --component clippy,rustfmt && rustup default 1.95.0
       - run: pip install pytest
       - run: sudo .ci/redis
       - run: .ci/run --full
 
   pack:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:
       - uses: actions/checkout@v5
@@ -68,7 +69,7 @@ jobs:
 
   release:
     needs: [full, pack]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
       contents: write
@@ -83,7 +84,7 @@ jobs:
   publish:
     if: ${{ vars.NPM_PUBLISH == 'true' }}
     needs: [full, pack]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
       id-token: write

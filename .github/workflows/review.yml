@@ -1,9 +1,9 @@
-# Under each pull request that touches a protocol: what it does to the protocol.
+# Comments on each pull request with what it does to the protocols.
+# There is no filter on paths, because a push that reverts a change must also replace the comment.
 name: review
 
 on:
   pull_request:
-    paths: ["src/**", "spec/**", "conformance/bindings/**"]
 
 permissions:
   contents: read
@@ -14,7 +14,7 @@ concurrency:
 
 jobs:
   review:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
       contents: read
