@@ -18,7 +18,8 @@ import {
   sarif,
   summary,
 } from '../../runner/index-node.ts';
-import { checkOutput, makeFolder, pathIn, reason, shellLine, writeWhole } from '../../support/index-node.ts';
+import { attempt, getOrCompute } from '../../support/index.ts';
+import { checkOutput, isRegularFile, makeFolder, pathIn, readTextFile, reason, shellLine, writeWhole } from '../../support/index-node.ts';
 import { EXIT, type Io, type LastWords } from './host.ts';
 
 /** The environment variables of GitHub Actions. */
@@ -42,6 +43,7 @@ export class Reporting {
   private readonly wanted: readonly Wanted[];
   /** The first document without a file. */
   private readonly printed: Wanted | undefined;
+  private readonly lineLengths: Map<string, readonly number[]> = new Map();
   private found: Report | undefined;
   private begun = false;
 
@@ -160,8 +162,19 @@ export class Reporting {
     const { workspace } = this.actions;
     const root = workspace !== undefined && workspace !== '' && pathIn(workspace, cwd) !== undefined ? workspace : cwd;
     const path = resolve(cwd, place.file);
-    return { ...place, file: pathIn(root, path) === undefined ? path : relative(root, path) };
+    const file = pathIn(root, path) === undefined ? path : relative(root, path);
+    if (!this.wanted.some(({ reporter }) => reporter === 'sarif')) return { ...place, file };
+    const length = getOrCompute(this.lineLengths, path, () => lineLengthsOf(path))[(place.line ?? 1) - 1] ?? 0;
+    return { ...place, file, endColumn: length + 1 };
   }
+}
+
+/** A larger log is not read again only to mark a line. */
+const MAX_MARKED_BYTES = 16 * 2 ** 20;
+
+function lineLengthsOf(path: string): readonly number[] {
+  const text = attempt(() => (isRegularFile(path) && statSync(path).size <= MAX_MARKED_BYTES ? readTextFile(path) : undefined));
+  return text?.split(/\r?\n/).map(({ length }) => length) ?? [];
 }
 
 /** Adds an error finding if the findings would look like a pass although nothing was checked or the exit code is not 0. */

@@ -11,6 +11,8 @@ export interface Place {
   readonly file: string;
   readonly line?: number;
   readonly column?: number;
+  /** The column after the end of the line. Only SARIF needs it. */
+  readonly endColumn?: number;
   /** Tells the locations of one problem apart, such as `code` and `specification`. */
   readonly role?: string;
 }

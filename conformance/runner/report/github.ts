@@ -6,6 +6,7 @@ import {
   annotationProperty,
   annotationText,
   counted,
+  groupBy,
   htmlLine,
   htmlText,
   markdownCode,
@@ -22,28 +23,49 @@ const DETAILS = 20_000;
 /** GitHub discards a step's summary of more than 1 MiB. The rest is kept for the verdicts of further commands in the step. */
 export const SUMMARY_BYTES = 1_000_000;
 
+/** The runner keeps this many annotations of each level for a step, and this many characters of each. */
+const KEPT = { annotations: 10, characters: 4096 } as const;
+
+interface Annotation {
+  readonly level: 'error' | 'warning' | 'notice';
+  readonly properties: Properties;
+  readonly message: string;
+}
+
 /** Renders an error for each problem, and a notice for each of its other locations. A run without problems gets one notice. */
 export function github(run: Run): string {
   const problems = problemsOf(run);
-  const lines =
-    problems.length === 0
-      ? [command('notice', { title: run.title }, run.claim)]
-      : problems.flatMap((problem) => problemLines(run, problem));
-  return `${lines.join('\n')}\n`;
+  const properties = { title: run.title };
+  if (problems.length === 0) return command({ level: 'notice', properties, message: run.claim });
+  const all = problems.flatMap((problem) => annotationsOf(run, problem));
+  const kept = [...groupBy(all, ({ level }) => level)].flatMap(([level, same]) => {
+    if (same.length <= KEPT.annotations) return same;
+    const shown = same.slice(0, KEPT.annotations - 1);
+    const message = `Left out to fit GitHub's limit: ${counted(same.length - shown.length, level)}. See the summary of the job.`;
+    return [...shown, { level, properties, message }];
+  });
+  return kept.map(command).join('');
 }
 
-function problemLines(run: Run, { suite, names, problem, isNoted }: SharedProblem): readonly string[] {
+function annotationsOf(run: Run, { suite, names, problem, isNoted }: SharedProblem): readonly Annotation[] {
   const { rule, message, places, trace, explorer } = problem;
   const [first, ...others] = places;
   const title = `${run.title}: ${rule}: ${suite}: ${names.join(', ')}`;
   const steps = trace.slice(0, STEPS).map((step, i) => `${String(i + 1).padStart(4)}  ${step.label}`);
   const more = trace.length > STEPS ? [`      and ${trace.length - STEPS} more steps`] : [];
-  const text = [message, ...steps, ...more, ...seeText(explorer), `Repeat: ${run.command}`].join('\n');
+  const repeat = `\nRepeat: ${truncate(run.command, KEPT.characters / 2)}`;
+  const room = KEPT.characters - repeat.length;
+  const story = [message, ...steps, ...more].join('\n');
+  // A part of a link is useless, so a link that does not fit is left to the summary.
+  const linked = [story, ...seeText(explorer)].join('\n');
+  const text = linked.length <= room ? linked : truncate(story, room);
+  const at = (place: Place | undefined): Properties => ({ ...placeProperties(place), title });
   return [
-    command(isNoted ? (rule === 'changed' ? 'notice' : 'warning') : 'error', { ...placeProperties(first), title }, text),
-    ...others.map((place) =>
-      command('notice', { ...placeProperties(place), title }, `${place.role === undefined ? '' : `The ${place.role} of this: `}${message}`),
-    ),
+    { level: isNoted ? (rule === 'changed' ? 'notice' : 'warning') : 'error', properties: at(first), message: text + repeat },
+    ...others.map((place): Annotation => {
+      const role = place.role === undefined ? '' : `The ${place.role} of this: `;
+      return { level: 'notice', properties: at(place), message: role + message };
+    }),
   ];
 }
 
@@ -53,11 +75,11 @@ function placeProperties(place: Place | undefined): Properties {
 
 type Properties = Readonly<Record<string, string | number | undefined>>;
 
-function command(name: 'error' | 'warning' | 'notice', properties: Properties, message: string): string {
+function command({ level, properties, message }: Annotation): string {
   const given = Object.entries(properties).flatMap(([key, value]) =>
     value === undefined ? [] : `${key}=${annotationProperty(String(value))}`,
   );
-  return `::${name}${given.length === 0 ? '' : ` ${given.join(',')}`}::${annotationText(message)}`;
+  return `::${level}${given.length === 0 ? '' : ` ${given.join(',')}`}::${annotationText(truncate(message, KEPT.characters))}\n`;
 }
 
 /**

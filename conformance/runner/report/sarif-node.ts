@@ -14,6 +14,8 @@ import { shortened } from './github.ts';
 /** The conventional name for the root of relative paths. */
 const ROOT = '%SRCROOT%';
 
+const HELP = 'The output of the run shows the details, and the command that repeats it.';
+
 const ruleIds: readonly string[] = Object.keys(RULES);
 
 /** These problems concern the run and not the user's files, so they are never results. */
@@ -54,6 +56,8 @@ function documentOf(run: Run, problems: readonly SharedProblem[], count: number)
             rules: Object.entries(RULES).map(([id, text]) => ({
               id,
               shortDescription: { text },
+              fullDescription: { text },
+              help: { text: `${text} ${HELP}` },
               defaultConfiguration: { level: 'error' },
             })),
           },
@@ -131,9 +135,9 @@ function flowOf(trace: readonly TraceStep[], otherwise: Place): readonly unknown
   });
 }
 
-/** Code scanning requires a line. */
-function location({ file, line = 1, column }: Place, role?: string): Readonly<Record<string, unknown>> {
-  const region = { startLine: line, ...(column === undefined ? {} : { startColumn: column }) };
+/** Code scanning requires both ends of a region. */
+function location({ file, line = 1, column = 1, endColumn = 0 }: Place, role?: string): Readonly<Record<string, unknown>> {
+  const region = { startLine: line, startColumn: column, endLine: line, endColumn: Math.max(column, endColumn) };
   return {
     physicalLocation: { artifactLocation: artifact(file), region },
     ...(role === undefined ? {} : { message: { text: role } }),

@@ -260,7 +260,8 @@ describe('a conformance run', () => {
       result.codeFlows[0].threadFlows[0].locations;
     expect(flow.map((f) => f.location.message.text)).toEqual(['initial state', 'Up', 'Up']);
     expect(flow[0]).toMatchObject({ location: { physicalLocation: { artifactLocation: { uri: 'M.tla' }, region: { startLine: 1 } } } });
-    expect(flow[1]).toMatchObject({ location: { physicalLocation: { region: { startLine: 5 } } } });
+    const endColumn = (folder.read('M.tla').split('\n')[4]?.length ?? 0) + 1;
+    expect(flow[1]).toMatchObject({ location: { physicalLocation: { region: { startLine: 5, endColumn } } } });
     expect(result.properties.details).toContain('x: spec 2, code 1');
     expect(result.properties.details).not.toContain('\u001b');
   });

@@ -60,6 +60,15 @@ describe('workflow commands', () => {
     expect(found.map((c) => c.properties.title)).toEqual(['lockstep check: incomplete: A: one, two', 'lockstep check: incomplete: B: one']);
   });
 
+  it("annotations fit the runner's limits, keep the command, and count the ones that are left out", () => {
+    const findings = Array.from({ length: 12 }, (_, i) => failed(`M${i}`, 'one', { message: 'x'.repeat(5000) }));
+    const messages = commands(github(run(findings))).map(({ message }) => message);
+    expect(messages).toHaveLength(10);
+    expect(messages[0]).toHaveLength(4096);
+    expect(messages[0]).toMatch(/x\.{3}\nRepeat: lockstep check M\.tla$/);
+    expect(messages[9]).toContain('3 errors');
+  });
+
   it('special characters are escaped, so each annotation is one line and decodes unchanged', () => {
     const text = fc.string({ unit: fc.constantFrom('%', '\r', '\n', ':', ',', '::', '%0A', '%3A', '::error::', 'a', ' ') });
     fc.assert(
