@@ -33,7 +33,7 @@ export function commandFor(input, env, newFolder) {
   const cwd = resolve(workspace, input('working-directory'));
   if (!existsSync(cwd)) throw new Error(`The working directory ${cwd} does not exist.`);
   const [program = '', ...start] = input('command') === '' ? lockstepFor(cwd, workspace) : wordsOf(input('command'));
-  const isOwnCopy = input('command') === '' && !start[0]?.startsWith(workspace);
+  const isOwnCopy = input('command') === '' && !foldersUpTo(cwd, workspace).some((one) => dependsOnLockstep(join(one, 'package.json')));
   const given = wordsOf(input('arguments'));
 
   const own = newFolder(`lockstep-${run}`);

@@ -31,15 +31,14 @@ beforeAll(() => {
   for (const file of files) if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(download, file));
 });
 
+/** The project depends on a folder outside its repository, which the runner does not have. */
 async function npmProject(folder: Folder): Promise<void> {
   await folder.run(['init']);
-  const packed = mkdtempSync(join(scratch.path, 'package-'));
-  cpSync(download, packed, { recursive: true, filter: (path) => !/\/(node_modules|dist|test)$/.test(path) });
-  for (const part of readdirSync(join(root, 'dist')).filter((name) => !/^(compiled$|types$|site|explorer)/.test(name)))
-    cpSync(join(root, 'dist', part), join(packed, 'dist', part), { recursive: true });
-  const tarball = sh(packed, 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', folder.path).trim();
-  folder.write({ 'package.json': '{ "type": "module" }' });
-  sh(folder.path, 'npm', 'install', '--save-dev', `./${tarball}`);
+  const clone = new Folder(mkdtempSync(join(scratch.path, 'clone-')));
+  clone.write({ 'package.json': '{ "name": "lockstep-consensus", "version": "0.0.1" }' });
+  folder.write({ 'package.json': '{ "type": "module" }', '.gitignore': 'node_modules\n*.tgz\n' });
+  sh(folder.path, 'npm', 'install', '--save-dev', clone.path);
+  clone.remove();
 }
 
 async function goProject(folder: Folder): Promise<void> {
@@ -82,6 +81,9 @@ interface Pull {
   readonly jobs: RegExp;
   readonly isFork?: true;
   readonly isShallow?: true;
+  readonly base?: string;
+  /** Runs the action from Lockstep's repository, as the workflows of earlier releases do. */
+  readonly isDownloaded?: true;
 }
 
 describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCode, wrongSpec }) => {
@@ -102,7 +104,10 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
       origin.write({ 'NOTES.md': 'Notes\n' });
       git(origin.path, 'init', '--initial-branch=main');
       const { code, out } = await origin.run(['init', '--ci']);
-      expect([code, out.match(/Warning.*/g)]).toEqual([0, null]);
+      expect([code, out.match(/Warning(?!.*a runner cannot reach).*/g)]).toEqual([0, null]);
+      git(origin.path, 'add', 'NOTES.md', wrongCode[0]);
+      git(origin.path, 'commit', '--message=Code');
+      git(origin.path, 'branch', 'without-lockstep');
       git(origin.path, 'add', '.');
       git(origin.path, 'commit', '--message=Start');
     })();
@@ -110,7 +115,10 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
   }
 
   /** Opens a pull request, and returns the result of the action in each job. */
-  async function pullRequest(ctx: TestContext, { change, jobs, isFork, isShallow }: Pull): Promise<Record<string, Step>> {
+  async function pullRequest(
+    ctx: TestContext,
+    { change, jobs, isFork, isShallow, base = 'main', isDownloaded }: Pull,
+  ): Promise<Record<string, Step>> {
     await setUp(ctx);
     git(origin.path, 'checkout', '-B', 'topic', 'main');
     edit(origin, change);
@@ -148,8 +156,8 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
           else if (uses.includes('/upload-sarif@')) expect(job.permissions).toMatchObject({ actions: 'read', 'security-events': 'write' });
           else if (!uses.startsWith('actions/setup-')) {
             const token = job.permissions['pull-requests'] === 'write' && !isFork ? 'write' : 'read';
-            const action = uses.startsWith('./') ? join(workspace, uses) : download;
-            const result = await runAction(action, inputs, { github, workspace, temp, token });
+            const action = isDownloaded ? download : join(workspace, uses);
+            const result = await runAction(action, inputs, { github, workspace, temp, token, env: { GITHUB_BASE_REF: base } });
             expectAcceptedByGitHub(readFileSync(result.outputs.sarif ?? expect.fail(result.log), 'utf8'));
             steps[step.id] = result;
             results[title] = result;
@@ -168,6 +176,11 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
     realToolchain(ctx, 'go');
     await setUp(ctx);
     expect(sh(origin.path, 'go', ...ACTIONLINT, WORKFLOW)).toBe('');
+  });
+
+  it('the pull request that adds the binding and the workflow passes its review', async (ctx) => {
+    expect(await pullRequest(ctx, { change: notes, jobs: /^review/, base: 'without-lockstep' })).toMatchObject({ [review]: { code: 0 } });
+    expect(comments()).toEqual([expect.stringContaining('### NEW')]);
   });
 
   it('a harmless pull request passes every job, and gets a comment', async (ctx) => {
@@ -197,7 +210,7 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
 
   it('a review of a shallow checkout fails with advice, which replaces the earlier verdict', async (ctx) => {
     const advice = expect.stringContaining('fetch-depth: 0');
-    expect(await pullRequest(ctx, { change: notes, jobs: /^review/, isShallow: true })).toMatchObject({
+    expect(await pullRequest(ctx, { change: notes, jobs: /^review/, isShallow: true, isDownloaded: true })).toMatchObject({
       [review]: { code: 1, summary: advice },
     });
     expect(comments()).toEqual([advice]);
