@@ -83,8 +83,11 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
   const traced = second.bindings.flatMap((binding) => {
     const roots = { old: rootsOf(binding, first, oldDeclarations, second), now: rootsOf(binding, second, newDeclarations, second) };
     if (isOnlyCode && !importsAny(second, [...roots.old, ...roots.now], changedFiles)) return [];
-    const [old, now] = [oldDeclarations.neededBy(roots.old), newDeclarations.neededBy(roots.now)];
-    const isCodeChanged = [...old.keys(), ...now.keys()].some((key) => old.get(key)?.meaning !== now.get(key)?.meaning);
+    const isNew = namesakeIn(first, binding) === undefined;
+    const now = newDeclarations.neededBy(roots.now);
+    // The code of a new binding may have existed before, and must then not be shown as added.
+    const old = oldDeclarations.neededBy(isNew ? [...now.values()] : roots.old);
+    const isCodeChanged = isNew || [...old.keys(), ...now.keys()].some((key) => old.get(key)?.meaning !== now.get(key)?.meaning);
     return isOnlyCode && !isCodeChanged ? [] : [{ binding, code: { old, now }, isCodeChanged }];
   });
   const isTouched = (one: AnyBinding): boolean =>
@@ -102,8 +105,7 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
     const pairing = { ...pairingOf(binding, old, now, changedFiles), isChanged, root: repository.root };
     return { binding, title: titleOf(binding), old, now, pairing, ...scope.modelsFor(binding, isCodeChanged) };
   });
-  // Without an old file of bindings, all the code would seem new.
-  const edited = earlier === undefined ? [] : distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
+  const edited = distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
   return {
     leftOut: found.filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0).map(({ title }) => title),
     notRun: found.flatMap(({ notRun }) => notRun),
@@ -118,7 +120,7 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
       found.flatMap(({ title, pairing }) => (title === binding ? counterpartsFor(pairing, action) : [])),
     besides: scope.besides,
     isChanged,
-    changed: earlier === undefined ? [] : found.flatMap(({ old, now }) => changedIn(old.code, now.code)),
+    changed: found.flatMap(({ old, now }) => changedIn(old.code, now.code)),
   };
 }
 
@@ -160,7 +162,9 @@ async function versionOf(snapshot: Snapshot, name: string, entry: string, { comp
 /** The version before the file of bindings was added. */
 function withoutBindings(snapshot: Snapshot, after: Loaded): Loaded {
   const loaded = { ...after.loaded, home: join(snapshot.root, after.home) };
-  return { ...after, snapshot, loaded, texts: new Map(), imports: new Map(), exported: {}, bindings: [] };
+  const present = [...after.texts.keys()].filter((path) => isFile(snapshot.root, path));
+  const texts = new Map(present.map((path) => [path, readTextFile(join(snapshot.root, path))]));
+  return { ...after, snapshot, loaded, texts, exported: {}, bindings: [] };
 }
 
 /** The export of a binding: its name, and the index if the export is a list. */

@@ -214,6 +214,10 @@ test('a first binding is INCOMPLETE at the limit on states, or if the change als
   expect(review(withFirstBinding().edit(['Dial.cfg', 'Safe ', '']))).toMatch(/Dial.cfg was not compared.*exit 21/s);
 });
 
+test('the review of a first binding does not show the existing code as added', () => {
+  expect(review(withFirstBinding())).not.toContain('stride.js');
+});
+
 test('a binding that has moved to another file does not pass as new', () => {
   const dial = new Dial().commit();
   dial.git('mv', 'binding.js', 'moved.js');
