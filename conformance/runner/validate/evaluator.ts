@@ -23,6 +23,8 @@ export class Evaluator {
   readonly variables: readonly string[];
   readonly signatures: ReadonlyMap<string, Signature>;
   readonly initName: string;
+  /** The variables and chosen values of the lines that have fitted. */
+  readonly fitted: Set<string> = new Set();
   actions: Actions;
   checks: Checks;
   private readonly options: EvaluatorOptions;
@@ -103,6 +105,9 @@ export class Evaluator {
       const fits = (to: State): boolean => this.shown.mismatch(heap, shown, entry.owners, to, this.initial) === undefined;
       fitting = fitting.filter((step) => getOrCompute(known, step.state[shown.variable], () => fits(step.state)));
     }
+    if (fitting.length === 0) return [];
+    for (const { name } of entry.seen) this.fitted.add(name);
+    for (const name in entry.chosen) this.fitted.add(name);
     for (const { branch } of fitting) {
       for (const { name } of branch?.actions ?? []) this.taken.add(name);
       if (entry.action !== undefined) for (const name of branch?.alongside ?? []) this.taken.add(name);

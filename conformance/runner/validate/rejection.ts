@@ -1,6 +1,6 @@
 /** Says why no step fits a line of an ordinary log, by the closest step or by the false guards. */
 import { orUndefined } from '../../checker/index.ts';
-import { counted, oneLine } from '../../support/index.ts';
+import { counted, oneLine, shellWords } from '../../support/index.ts';
 import type { CallStep } from './actions.ts';
 import type { Entry } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
@@ -46,13 +46,27 @@ function reasonOf(evaluator: Evaluator, { entry, states }: Blocked): { readonly 
   const closest = compared((state) => evaluator.steps(entry, state)).find(hasArguments);
   if (closest !== undefined) {
     const message = `no step fits this line ${where}, and the closest one disagrees on ${closest.map(({ name }) => name).join(', ')}`;
-    return { at: unexplained(entry, message, { differences: differencesOf(closest) }), lacksChoice: false };
+    const advice = clashAdvice(evaluator, entry, entry.action === undefined ? closest.map(({ name }) => name) : []);
+    return { at: unexplained(entry, message, { differences: differencesOf(closest), ...advice }), lacksChoice: false };
   }
   const { guards, impossible } = actions.refusal(entry, states);
   const isOfArguments = guards.length === 0 || impossible.some((name) => Object.hasOwn(entry.parameters, name));
   const [other] = isOfArguments ? compared((state) => orUndefined(() => actions.steps(entry, state, {})) ?? []) : [];
   const message = `the specification does not allow this action ${isOfArguments ? 'with these arguments ' : ''}${where}`;
-  return { at: unexplained(entry, message, { differences: differencesOf(other), guards }), lacksChoice: impossible.length > 0 };
+  const advice = clashAdvice(
+    evaluator,
+    entry,
+    Object.keys(entry.chosen).filter((name) => impossible.includes(name)),
+  );
+  return { at: unexplained(entry, message, { differences: differencesOf(other), guards, ...advice }), lacksChoice: impossible.length > 0 };
+}
+
+/** A field may have a name of the specification by chance, as an HTTP `status` does. */
+function clashAdvice({ mapping, fitted }: Evaluator, { action }: Entry, suspects: readonly string[]): Pick<Unexplained, 'advice'> {
+  const name = suspects.find((one) => !fitted.has(one) && mapping.pathOf(one) === one);
+  if (name === undefined) return {};
+  const meaning = action === undefined ? 'the variable' : `the value that ${action} chooses`;
+  return { advice: `if the field ${name} does not mean ${meaning}, add ${shellWords(['--ignore', name])}` };
 }
 
 export function unexplained(entry: Entry, message: string, more: Partial<Unexplained>): Unexplained {

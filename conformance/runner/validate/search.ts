@@ -138,7 +138,7 @@ export class Search {
   private extend(from: Candidate, { entry, cut }: Advance, after: Candidates): boolean {
     const states = this.pass.after(entry, from.state);
     let fits = false;
-    for (const state of this.beam === undefined ? states : likelyFirst(states, from.state)) {
+    for (const state of this.beam === undefined ? states : likelyFirst(entry, states, from.state)) {
       const candidate = { ...(state === from.state ? from : this.moved(from, state, entry)), cut };
       if (this.beam !== undefined && !candidate.isClean) continue;
       this.add(after, candidate, entry);
@@ -213,8 +213,11 @@ function placeOf({ file, line }: Place): Place {
   return { file, line };
 }
 
-/** Programs mostly log steps that change something, and mostly handle the newest entry or message, which tends to be listed last. */
-function likelyFirst(states: readonly State[], from: State): readonly State[] {
+/**
+ * A named action has mostly changed something, while a line with only variables mostly shows all that has changed. Among equals, programs
+ * mostly handle the newest entry or message, which tends to be listed last.
+ */
+function likelyFirst({ action }: Entry, states: readonly State[], from: State): readonly State[] {
   const changes = (state: State): number => state.filter((value, i) => value !== from[i]).length;
-  return states.toReversed().sort((a, b) => changes(b) - changes(a));
+  return states.toReversed().sort((a, b) => (action === undefined ? changes(a) - changes(b) : changes(b) - changes(a)));
 }
