@@ -17,14 +17,38 @@ export function uniqueBy<T>(items: readonly T[], keyOf: (item: T) => unknown): r
   return items.length < 2 ? items : [...groupBy(items, keyOf).values()].map(([first]) => first);
 }
 
-/** Whether two lists can be paired up in some order. Each item of `left` takes the first free item of `right` that fits it. */
-export function pairUp<L, R>(left: readonly L[], right: readonly R[], fits: (left: L, right: R) => boolean): boolean {
+type Defined = NonNullable<unknown> | null;
+
+/** Whether two lists can be paired up in some order. Lists that are already in the same order take linear time. */
+export function pairUp<L extends Defined, R extends Defined>(
+  left: readonly L[],
+  right: readonly R[],
+  fits: (left: L, right: R) => boolean,
+): boolean {
   if (left.length !== right.length) return false;
-  const free = [...right];
-  for (const item of left) {
-    const at = free.findIndex((other) => fits(item, other));
-    if (at < 0) return false;
-    free.splice(at, 1);
+  const fitsAt = (i: number, at: number): boolean => {
+    const item = left[i];
+    const other = right[at];
+    return item !== undefined && other !== undefined && fits(item, other);
+  };
+  const inOrder = left.findIndex((_, i) => !fitsAt(i, i));
+  if (inOrder < 0) return true;
+  /** For each item of `right`, the index of its partner in `left`, or -1. */
+  const partners = right.map((_, i) => (i < inOrder ? i : -1));
+  const moved = new Set<number>();
+  /** An item may fit several others. So if no free item fits, an earlier pair is broken up (an augmenting path). */
+  const place = (i: number): boolean => {
+    let found = partners.findIndex((partner, at) => partner < 0 && fitsAt(i, at));
+    if (found < 0) {
+      moved.add(i);
+      found = partners.findIndex((partner, at) => partner >= 0 && !moved.has(partner) && fitsAt(i, at) && place(partner));
+    }
+    if (found >= 0) partners[found] = i;
+    return found >= 0;
+  };
+  for (let i = inOrder; i < left.length; i++) {
+    if (!place(i)) return false;
+    if (moved.size > 0) moved.clear();
   }
   return true;
 }

@@ -142,7 +142,6 @@ class LossyJson implements Notation {
           node.kind === 'array' && node.items.length === heap.len(value) && node.items.every((x, i) => this.fits(x, heap.fnValue(value, i)))
         );
       case K_SET:
-        // Greedy matching is enough, because the elements of a set are comparable and so no item can match two of them.
         return node.kind === 'array' && pairUp(elementsOf(heap, value), node.items, (x, item) => this.fits(item, x));
       case K_REC:
       case K_FN:

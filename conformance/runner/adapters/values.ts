@@ -1,28 +1,14 @@
-/**
- * Compares plain JSON with TLA+ values. JSON cannot tell a set from a sequence or a string from a model value, so the specification's
- * value decides how the JSON is read. That is why an adapter needs no types.
- */
-import {
-  constantValue,
-  functionOf,
-  type Heap,
-  K_MODEL,
-  type Model,
-  orUndefined,
-  sequenceOf,
-  setOf,
-  TlaError,
-} from '../../checker/index.ts';
+/** Converts between plain JSON and TLA+ values. The specification's value decides how the JSON is read, so an adapter needs no types. */
+import { constantValue, functionOf, type Heap, type Model, orUndefined, sequenceOf, setOf, TlaError } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { scalarOf } from '../../traces/index.ts';
 import { withDuplicate } from '../compare/duplicates.ts';
-import { explicit } from '../compare/tla.ts';
-import { type Fields, isFields, isList, itemsIn, type Json } from './contract.ts';
+import { type Fields, isFields, isList, type Json } from './contract.ts';
+import { finiteElements, fits, isNilName, keyName, type MatchOptions, partOf } from './matcher.ts';
 
 type Entry = readonly [key: number, value: number];
 
-/** The model values that `null` stands for. */
-const NIL = /^(nil|none|null)$/i;
+const FINITE: MatchOptions = { mustBeFinite: true };
 
 export class Values {
   readonly heap: Heap;
@@ -44,7 +30,7 @@ export class Values {
 
   /** The names of the model values that `null` stands for. */
   nilNames(): readonly string[] {
-    return [...this.model.modelValues].filter((name) => NIL.test(name));
+    return [...this.model.modelValues].filter(isNilName);
   }
 
   /** @throws TlaError for an infinite set */
@@ -61,34 +47,7 @@ export class Values {
 
   /** True if the JSON stands for this value. */
   fits(json: Json | undefined, id: number): boolean {
-    const scalar = scalarOf(this.heap, id);
-    if (scalar !== undefined) return json === scalar || (json === null && this.isNil(id));
-    if (typeof json !== 'object') return false;
-    if (this.heap.isSet(id)) return this.fitsSet(itemsIn(json), this.elements(id));
-    const entries = this.entries(id);
-    if (sizeOf(json) !== entries.length) return false;
-    return entries.every(([key, value], i) => this.fits(this.partOf(json, entries, key, i), value));
-  }
-
-  private fitsSet(items: readonly Json[] | undefined, elements: readonly number[]): boolean {
-    if (items === undefined || items.length !== elements.length) return false;
-    // Trying the same position first makes sorted lists cheap.
-    if (elements.every((x, i) => this.fits(items[i], x))) return true;
-    return (
-      elements.every((x) => items.some((item) => this.fits(item, x))) && items.every((item) => elements.some((x) => this.fits(item, x)))
-    );
-  }
-
-  /** The part of a JSON collection that stands for entry `i` of a function. */
-  private partOf(json: Json | undefined, entries: readonly Entry[], key: number, i: number): Json | undefined {
-    if (isFields(json)) {
-      const name = scalarOf(this.heap, key);
-      return name !== undefined && Object.hasOwn(json, String(name)) ? json[String(name)] : undefined;
-    }
-    if (!isList(json)) return undefined;
-    if (this.isArray(entries)) return json[i];
-    const pair = json.find((item) => isList(item) && item.length === 2 && this.fits(item[0], key));
-    return isList(pair) ? pair[1] : undefined;
+    return fits(this.heap, json, id, FINITE);
   }
 
   /** True for a function over 1..n or 0..n-1. */
@@ -148,7 +107,7 @@ export class Values {
   private toFunction(fields: Fields, like: number | undefined): number {
     const entries = like === undefined || this.heap.isSet(like) ? [] : this.entries(like);
     const found = Object.entries(fields).map(([name, json]): Entry => {
-      const own = entries.find(([key]) => String(scalarOf(this.heap, key)) === name);
+      const own = entries.find(([key]) => keyName(this.heap, key) === name);
       const key = own?.[0] ?? this.toValue(/^(0|-?[1-9]\d{0,8})$/.test(name) ? Number(name) : name, undefined);
       return [key, this.toValue(json, (own ?? entries[0])?.[1])];
     });
@@ -161,25 +120,22 @@ export class Values {
     const texts = this.madeUp.get(id);
     if (texts !== undefined) return { '#oneOf': Array.from(texts, (text) => inAnyOrder(JSON.parse(text))) };
     const scalar = scalarOf(this.heap, id);
-    if (scalar !== undefined) return this.isNil(id) ? { '#oneOf': [scalar, null] } : scalar;
+    if (scalar !== undefined) return isNilName(scalar) ? { '#oneOf': [scalar, null] } : scalar;
     if (this.heap.isSet(id)) {
       const items = isList(sample) ? sample : [];
       return { '#set': this.elements(id).map((x) => this.toPattern(x, items.find((item) => this.fits(item, x)) ?? items[0])) };
     }
     const entries = this.entries(id);
-    const parts = entries.map(([key, value], i) => [key, this.toPattern(value, this.partOf(sample, entries, key, i))] as const);
-    const isObject = sizeOf(sample) > 0 ? isFields(sample) : !this.heap.isSeq(id);
-    if (isObject && this.hasSimpleKeys(entries))
-      return Object.fromEntries(parts.map(([key, part]) => [String(scalarOf(this.heap, key)), part]));
+    const parts = entries.map(([key, value]) => [key, this.toPattern(value, partOf(this.heap, sample, id, key))] as const);
+    const isObject = sizeOf(sample) > 0 ? isFields(sample) : !this.heap.isSeq(id) && this.hasSimpleKeys(entries);
+    if (isObject) return Object.fromEntries(parts.map(([key, part]) => [keyName(this.heap, key), part]));
     if (entries.length === 0 || this.isArray(entries)) return parts.map(([, part]) => part);
     return { '#set': parts.map(([key, part]) => [this.toPattern(key, undefined), part]) };
   }
 
   /** @throws TlaError for an infinite set */
   elements(set: number): readonly number[] {
-    const { heap } = this;
-    if (!heap.isEnumerable(set)) throw new TlaError('evaluation', `${heap.toText(set)} has no JSON form`);
-    return heap.shapeFields(explicit(heap, set));
+    return finiteElements(this.heap, set);
   }
 
   private entries(f: number): readonly Entry[] {
@@ -192,10 +148,6 @@ export class Values {
 
   private hasSimpleKeys(entries: readonly Entry[]): boolean {
     return entries.every(([key]) => scalarOf(this.heap, key) !== undefined);
-  }
-
-  private isNil(id: number): boolean {
-    return this.heap.kind(id) === K_MODEL && NIL.test(this.heap.modelName(id));
   }
 }
 

@@ -1,14 +1,13 @@
 /** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
 
-import { elementsOf, type Heap, K_FN, K_LONG, K_REC, K_SEQ, K_SET, sequenceOf } from '../../checker/index.ts';
-import { pairUp } from '../../support/index.ts';
-import { functionEntries, recordEntries, recordOf, scalarOf, sequenceItems } from '../../traces/index.ts';
+import { elementsOf, type Heap, K_REC, K_SET, sequenceOf } from '../../checker/index.ts';
+import { recordEntries, recordOf, scalarOf, sequenceItems } from '../../traces/index.ts';
 import { isFields, isList, type Json } from '../adapters/contract.ts';
+import { fits, isNilName, type MatchOptions } from '../adapters/matcher.ts';
 
-/** JSON text that does not depend on the order of keys. */
-export function sortedJson(x: Json): string {
-  return JSON.stringify(x, (_, y: Json) => (isFields(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y));
-}
+export { sortedJson } from '../adapters/matcher.ts';
+
+const PARTIAL: MatchOptions = { mayOmitFields: true, mayBeText: true };
 
 /** Merges objects into one object, or lists into one sorted list without duplicates. */
 export function union(parts: readonly Json[]): Json {
@@ -37,51 +36,12 @@ export function toJson(heap: Heap, id: number): Json {
 
 /** Returns true if the JSON matches the value. Record fields that the JSON omits may have any value. */
 export function matches(heap: Heap, x: Json, id: number): boolean {
-  switch (heap.kind(id)) {
-    case K_SET:
-      return isList(x) && matchesSet(heap, x, id, matches);
-    case K_SEQ:
-    case K_LONG:
-      if (isFields(x)) return heap.len(id) === 0 && Object.keys(x).length === 0;
-      return isList(x) && x.length === heap.len(id) && x.every((y, i) => matches(heap, y, heap.at(id, i + 1)));
-    case K_REC:
-      return isFields(x) && Object.entries(x).every(([name, y]) => matchesField(heap, y, id, name));
-    default:
-      return x === (scalarOf(heap, id) ?? heap.toText(id));
-  }
+  return fits(heap, x, id, PARTIAL);
 }
 
-/**
- * Like `matches`, but the JSON must show the whole value. An object stands for any function, an array also for a function whose domain
- * starts at 0, and null for a value with a name such as `Nil`.
- */
+/** Like `matches`, but the JSON must show the whole value. */
 export function equals(heap: Heap, x: Json, id: number): boolean {
-  const kind = heap.kind(id);
-  if (kind === K_SET) return isList(x) && matchesSet(heap, x, id, equals);
-  const isSequence = kind === K_SEQ || kind === K_LONG;
-  if (!isSequence && kind !== K_REC && kind !== K_FN)
-    return x === null ? /^(nil|null|none)$/i.test(String(scalarOf(heap, id))) : x === scalarOf(heap, id);
-  if (x === null || typeof x !== 'object') return false;
-  if (isSequence && isList(x)) return x.length === heap.len(id) && x.every((y, i) => equals(heap, y, heap.at(id, i + 1)));
-  const fields = new Map(Object.entries(x));
-  if (fields.size !== heap.fnSize(id)) return false;
-  return functionEntries(heap, id).every(([key, value]) => {
-    const name = String(scalarOf(heap, key) ?? heap.toText(key));
-    const y = fields.get(name);
-    return y !== undefined && fields.delete(name) && equals(heap, y, value);
-  });
-}
-
-/** A repeated element does not match, although two records of the set may differ only in omitted fields. */
-function matchesSet(heap: Heap, x: readonly Json[], set: number, isSame: typeof matches): boolean {
-  const n = heap.size(set);
-  if (x.length !== n || (x.some((y) => typeof y === 'object') && new Set(x.map(sortedJson)).size < n)) return false;
-  return pairUp(x, elementsOf(heap, set), (y, element) => isSame(heap, y, element));
-}
-
-function matchesField(heap: Heap, x: Json, record: number, name: string): boolean {
-  const value = fieldOf(heap, record, name);
-  return value !== undefined && matches(heap, x, value);
+  return fits(heap, x, id);
 }
 
 /** Returns undefined if the value is not a record with this field. */
@@ -91,10 +51,13 @@ export function fieldOf(heap: Heap, value: number | undefined, name: string): nu
   return at < 0 ? undefined : heap.fnValue(value, at);
 }
 
-/** Returns a lookup key for JSON. A matching TLA+ value has the same key, but different values may share a key too. */
+/**
+ * Returns a lookup key for JSON. A matching TLA+ value has the same key if the JSON writes its functions as `toJson` does.
+ * Different values may share a key too.
+ */
 export function keyOfJson(x: Json): string {
   if (isFields(x)) return recordKey(Object.entries(x).map(([name, y]) => [name, keyOfJson(y)]));
-  return isList(x) ? listKey(x.map(keyOfJson)) : String(x);
+  return isList(x) ? listKey(x.map(keyOfJson)) : scalarKey(x);
 }
 
 /** Returns the key of a TLA+ value, to compare with `keyOfJson`. */
@@ -102,7 +65,12 @@ export function keyOfValue(heap: Heap, id: number): string {
   if (heap.kind(id) === K_SET) return listKey(elementsOf(heap, id).map((e) => keyOfValue(heap, e)));
   if (heap.isSeq(id)) return listKey(sequenceItems(heap, id).map((item) => keyOfValue(heap, item)));
   if (heap.kind(id) === K_REC) return recordKey(recordEntries(heap, id).map(([name, value]) => [name, keyOfValue(heap, value)]));
-  return String(scalarOf(heap, id) ?? heap.toText(id));
+  return scalarKey(scalarOf(heap, id) ?? heap.toText(id));
+}
+
+/** Nil has the key of an empty collection, because null stands for both. */
+function scalarKey(x: Json): string {
+  return x === null || isNilName(x) ? '[]' : String(x);
 }
 
 function listKey(keys: readonly string[]): string {

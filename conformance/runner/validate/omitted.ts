@@ -1,8 +1,9 @@
 /** Finds the changes that a line leaves out. A line may omit a variable or a nested field only if it is unchanged, or if the log never shows it. */
 import { elementsOf, type Heap, K_REC, K_SET } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import { recordEntries } from '../../traces/index.ts';
+import { functionEntries, recordEntries } from '../../traces/index.ts';
 import { type Fields, isFields, isList, type Json } from '../adapters/contract.ts';
+import { finiteElements, keyName, partOf } from '../adapters/matcher.ts';
 import { fieldOf, matches } from './json.ts';
 
 /** The fields that a log has shown since its process started, at any depth. All elements of an array share one entry. */
@@ -25,18 +26,30 @@ export function omittedChanges(heap: Heap, x: Json, value: number, old: number |
   if (value === old) return [];
   const kind = heap.kind(value);
   if (kind === K_REC && isFields(x)) return inRecord(heap, x, value, old, shown);
-  if (!isList(x) || x.every((y) => typeof y !== 'object')) return [];
+  if (x === null || typeof x !== 'object' || Object.values(x).every((y) => typeof y !== 'object')) return [];
+  if (!isList(x) || !(heap.isSet(value) || heap.isSeq(value))) return inFunction(heap, x, value, old, shown);
   const inElement = (y: Json, element: number, before?: number): readonly Omitted[] =>
     omittedChanges(heap, y, element, before, shown?.get(ELEMENT));
-  if (kind === K_SET) {
+  if (heap.isSet(value)) {
     const known = new Set(old !== undefined && heap.kind(old) === K_SET ? elementsOf(heap, old) : []);
     const isShown = (e: number): boolean => known.has(e) || x.some((y) => matches(heap, y, e) && inElement(y, e).length === 0);
-    return elementsOf(heap, value).every(isShown) ? [] : [['', value]];
+    return finiteElements(heap, value).every(isShown) ? [] : [['', value]];
   }
   const length = old !== undefined && heap.isSeq(old) ? heap.len(old) : 0;
   return x.flatMap((y, i) =>
     below(`[${i + 1}]`, inElement(y, heap.at(value, i + 1), old !== undefined && i < length ? heap.at(old, i + 1) : undefined)),
   );
+}
+
+function inFunction(heap: Heap, x: Json, f: number, old: number | undefined, shown: ShownFields | undefined): readonly Omitted[] {
+  const before = new Map(old !== undefined && heap.isFn(old) ? functionEntries(heap, old) : []);
+  return functionEntries(heap, f).flatMap(([key, value]) => {
+    const name = keyName(heap, key);
+    const part = partOf(heap, x, f, key) ?? null;
+    const inItem = shown?.get(isList(x) ? ELEMENT : name);
+    const isInPair = isList(x) && x[Number(name)] !== part;
+    return below(`[${name}]`, omittedChanges(heap, part, value, before.get(key), isInPair ? inItem?.get(ELEMENT) : inItem));
+  });
 }
 
 function inRecord(heap: Heap, x: Fields, record: number, old: number | undefined, shown: ShownFields | undefined): readonly Omitted[] {

@@ -124,9 +124,9 @@ describe('names and fields', () => {
     ['<<1, 2>>', { 1: 1, 2: 2 }, [{ 0: 1, 1: 2 }]],
     ['[i \\in 0 .. 1 |-> i]', [0, 1], [[1, 0], [0]]],
     ['[i \\in {3, 5} |-> i]', { 5: 5, 3: 3 }, [[3, 5], { 3: 3 }]],
-    ['[i \\in {a, b} |-> {}]', { a: [], b: [] }, [{}, { a: [] }, { a: [], b: {} }]],
+    ['[i \\in {a, b} |-> {}]', { a: [], b: [] }, [{}, { a: [] }, { a: [], b: { c: 1 } }]],
     ['{[p |-> 1, q |-> Nil]}', [{ q: null, p: 1 }], [[{ p: 1 }], [{ p: null, q: null }], [{ p: 1, q: 'Nil', r: 1 }]]],
-    ['<<>>', {}, [null, '', 0]],
+    ['<<>>', {}, [[null], '', 0]],
     ['FALSE', false, [0, 'FALSE', null]],
   ])('the value %s is written as %j', async (value, right, wrong) => {
     const body = `VARIABLE x\nInit == x = ${value}\nNext == UNCHANGED x`;
