@@ -72,6 +72,8 @@ export class Actions {
   readonly analysis: Analysis;
   /** The actions that a line can name. */
   readonly signatures: ReadonlyMap<string, Signature>;
+  /** The actions that it cannot name, because no branch follows some of their uses. */
+  readonly hidden: readonly string[];
   private readonly mark: Model['module']['variables'][number];
   private readonly choices: Choices;
   private readonly loc: Loc;
@@ -93,6 +95,7 @@ export class Actions {
     this.branches = branchesOf(x.k === 'call' ? x : { k: 'call', op: root, args: [], loc: x.loc }, hidden);
     // The branches miss some steps of a hidden action, so they could reject a correct line.
     const hiddenNames = new Set([...hidden].map((op) => op.name));
+    this.hidden = [...hidden].filter((op) => this.analysis.hasPrime(bodyOf(op))).map((op) => op.name);
     const all = this.branches.flatMap(({ actions }) => actions);
     const usable = [...groupBy(all, (action) => action.name)].filter(([, same]) => same.every(({ op }) => !hiddenNames.has(op.name)));
     this.signatures = new Map(usable.map(([action, same]) => [action, this.signatureOf(same, action === all[0]?.name)]));
@@ -176,7 +179,8 @@ export class Actions {
     return { guards: [...empty.map(({ guard }) => guard), ...guards], impossible: empty.map(({ field }) => field) };
   }
 
-  private stepsOf(program: Program, { parameters }: Call, state: State): readonly CallStep[] {
+  private stepsOf(program: Program, { parameters, chosen }: Call, state: State): readonly CallStep[] {
+    this.choices.chosen = chosen;
     const { heap } = this.model;
     const found: CallStep[] = [];
     const take = (): void => {

@@ -54,9 +54,11 @@ function namesBoundBy(x: X): readonly BoundName[] {
 export class Choices {
   /** The values that the current line shows. The compiled actions read them. */
   shown: Fields = {};
+  /** Those of them that are not arguments, and so may have their names by chance. */
+  chosen: Fields = {};
   /** Receives each set before it is restricted, and whether nothing is left of it. */
   onRestricted: ((field: string, guard: FalseGuard, isEmpty: boolean, set: number) => void) | undefined;
-  /** The fields that were not compared, because they were scalars where `\E` chose a structure, as a job's id is to the job. */
+  /** The fields that were not compared, because their kind shows that they mean something else: a job's id for a chosen job, or a word for a number. */
   readonly unrelated: Set<string>;
   private readonly model: Model;
   private readonly analysis: Analysis;
@@ -104,18 +106,19 @@ export class Choices {
     if (position === undefined && (!isListed || (isScalar && !isSmall(heap, set)))) {
       const readings = new Set([fromJson(heap, json), fromJson(heap, json, modelValues)]);
       const found = [...readings].filter((x) => matches(heap, json, x) && orUndefined(() => heap.has(set, x)));
-      if (found.length > 0 || (isScalar && !isListed)) return found;
+      if (found.length > 0 || (isScalar && !isListed && !isTooLarge(json))) return found;
     }
     if (!isListed) return undefined;
     const found: number[] = [];
+    const isWord = typeof json === 'string' && Number.isNaN(Number(json)) && !modelValues.has(json);
     let isRelated: boolean | undefined;
     heap.forEachElem(set, (element) => {
       const value = position === undefined ? element : heap.at(element, position);
-      isRelated ||= !isScalar || scalarOf(heap, value) !== undefined;
+      isRelated ||= !isScalar || (scalarOf(heap, value) !== undefined && !(isWord && heap.isInt(value)));
       if (matches(heap, json, value)) found.push(element);
       return false;
     });
-    if (isRelated !== false) return found;
+    if (isRelated !== false || !Object.hasOwn(this.chosen, field)) return found;
     this.unrelated.add(field);
     return undefined;
   }
@@ -123,4 +126,9 @@ export class Choices {
 
 function isSmall(heap: Heap, set: number): boolean {
   return heap.kind(set) === K_SET && heap.size(set) <= SMALL_SET;
+}
+
+/** Such an integer may be in Int, but the specification cannot compute with it. */
+function isTooLarge(json: Json): boolean {
+  return typeof json === 'number' && Number.isInteger(json) && (json | 0) !== json;
 }

@@ -22,11 +22,15 @@ export function isLoggersOwn(path: string): boolean {
 interface Names {
   readonly variables: readonly string[];
   readonly actions: readonly string[];
+  /** The logged names that `--action` maps to actions. */
+  readonly aliases: readonly string[];
   /** The names that are read from a field of the same name. */
   readonly unmapped: readonly string[];
   /** The paths that `--field` and `--ignore` name. */
   readonly paths: readonly string[];
   readonly ignore: readonly string[];
+  /** The paths from which some line has given a name its value. */
+  pathsInUse(name: string): readonly string[];
 }
 
 type Ignored = ReadonlyMap<string, Json>;
@@ -47,7 +51,8 @@ const MAX_VALUES = 100;
 export class Doubts {
   private readonly names: Names;
   private readonly actionKeys: ReadonlySet<string>;
-  private found: string | undefined;
+  /** Its text is made last, because the advice depends on the fields of all lines. */
+  private found: (() => string) | undefined;
   /** By parameter, and then by path. */
   private readonly samples: Map<string, Map<string, Sample>> = new Map();
   /** The values that each parameter is known to take. */
@@ -55,28 +60,31 @@ export class Doubts {
 
   constructor(names: Names) {
     this.names = names;
-    this.actionKeys = new Set(names.actions.map(spellingKey));
+    this.actionKeys = new Set([...names.actions, ...names.aliases].map(spellingKey));
   }
 
   first(): string | undefined {
     for (const [name, samples] of this.samples) {
       for (const [path, { values, isNumeric }] of samples) {
         const hits = [...values.keys()].filter((value) => this.possible.get(name)?.has(value)).length;
-        if (isNumeric ? 2 * hits >= values.size : hits > 0) this.doubt(path, `holds values of the parameter ${name}`, name);
+        // In a container, every process may have the pid 1.
+        const needed = isNumeric ? Math.max(values.size / 2, isLoggersOwn(path) ? 2 : 1) : 1;
+        if (hits >= needed) this.doubt(path, `holds values of the parameter ${name}`, name);
       }
     }
-    return this.found;
+    return this.found?.();
   }
 
   /** Call this for the first line that has a field. */
   ignored(path: string, x: Json): void {
     const { unmapped } = this.names;
     if (this.isAccountedFor(path)) return;
-    const key = lastKey(path);
+    const [whole = path] = path.split('[');
+    const key = lastKey(whole);
     // Short names such as `ts` and `id` resemble too much by chance.
     const near = key.length > 3 ? nearest(key, unmapped) : undefined;
     const meant = unmapped.find((name) => spellingKey(name) === spellingKey(key)) ?? near;
-    if (meant !== undefined) this.doubt(path, `resembles ${meant}`, meant);
+    if (meant !== undefined) this.doubt(path, `resembles ${meant}`, meant + path.slice(whole.length));
     this.ignoredAgain(path, x);
   }
 
@@ -87,24 +95,44 @@ export class Doubts {
     if (inner !== undefined) this.doubt(path, `contains ${inner}`, inner, `${path}.${inner}`);
   }
 
-  withoutAction(fields: Ignored): void {
-    for (const [path, x] of this.inside(fields))
-      if (typeof x === 'string' && this.actionKeys.has(spellingKey(x)) && !LEVELS.includes(path))
-        this.doubt(path, `holds the action ${JSON.stringify(x)}`, ACTION);
+  /** True for the name of an action, also after a namespace, as in `order.ship`. */
+  isAction(text: string): boolean {
+    return this.actionKeys.has(spellingKey(text)) || this.actionKeys.has(spellingKey(withoutNamespace(text)));
+  }
+
+  withoutAction(fields: Ignored, actionPath: string): void {
+    for (const [path, x] of this.inside(fields)) {
+      if (typeof x !== 'string' || LEVELS.includes(path)) continue;
+      if (this.isAction(x)) this.doubt(path, `holds the action ${JSON.stringify(x)}`, ACTION);
+      this.inText(x, actionPath);
+    }
+  }
+
+  /** Looks for an event in another format, such as `action=Promote`. */
+  inText(text: string, actionPath: string): void {
+    for (const [pair, key, value = ''] of text.matchAll(/\b(\w+)(?:=|": ?)"?([\w.-]+)/g))
+      if (key === lastKey(actionPath) && this.isAction(value))
+        this.found ??= () => `text with ${pair} was skipped, but seems to be an event; log each event as a JSON object of its own`;
+  }
+
+  /** A chosen value is often left out, so only a field with its name counts. */
+  withoutChoice(name: string, fields: Ignored): void {
+    if (isLoggersOwn(name)) return;
+    for (const [path] of this.inside(fields))
+      if (spellingKey(lastKey(path)) === spellingKey(name)) this.doubt(path, `resembles the chosen value ${name}`, name);
   }
 
   /** Call this for a line that is skipped because its message names no action. */
-  skipped(message: string, fields: Ignored): void {
+  skipped(message: string): void {
     const { actions } = this.names;
-    const key = spellingKey(message);
+    const key = spellingKey(withoutNamespace(message));
     const keys = actions.map(spellingKey);
     const similar = keys.filter(({ length }) => Math.abs(length - key.length) <= 3);
     const meant = actions[keys.indexOf(nearest(key, similar) ?? '')];
     if (meant !== undefined) {
       const [map, skip] = [meant, ''].map((name) => shellWords(['--action', `${message}=${name}`]));
-      this.found ??= `the message ${JSON.stringify(message)} was skipped, but resembles ${meant}; add ${map} or ${skip}`;
+      this.found ??= () => `the message ${JSON.stringify(message)} was skipped, but resembles ${meant}; add ${map} or ${skip}`;
     }
-    this.withoutAction(fields);
   }
 
   /** @returns true if a field has a new value that may be an omitted argument. The caller should then report the `possibleArgument`s. */
@@ -116,7 +144,7 @@ export class Doubts {
         if (lastKey(path) === name) this.doubt(path, `has the name of the parameter ${name}`, name);
         const isNumeric = typeof x === 'number';
         // A field that repeats another argument, such as the server's own name, says nothing about this one.
-        if (Object.values(shown).includes(x) || (isNumeric && isLoggersOwn(path)) || samples.size >= MAX_FIELDS) continue;
+        if (Object.values(shown).includes(x) || (isNumeric && isLoggersOwn(path) && path !== 'pid') || samples.size >= MAX_FIELDS) continue;
         const { values } = getOrCompute(samples, path, () => ({ values: new Map<string, Json>(), isNumeric }));
         if (values.size >= MAX_VALUES || values.has(textOf(x))) continue;
         values.set(textOf(x), x);
@@ -151,8 +179,16 @@ export class Doubts {
   }
 
   private doubt(path: string, why: string, name: string, at: string = path): void {
-    this.found ??= `the field ${path} was ignored, but ${why}; add ${shellWords(['--field', `${name}=${at}`])} or ${shellWords(['--ignore', path])}`;
+    this.found ??= () => {
+      const paths = new Set([...this.names.pathsInUse(name), at]);
+      const field = shellWords(['--field', `${name}=${[...paths].join('|')}`]);
+      return `the field ${path} was ignored, but ${why}; add ${field} or ${shellWords(['--ignore', path])}`;
+    };
   }
+}
+
+function withoutNamespace(text: string): string {
+  return text.replace(/^[a-z][\w.]*[.:] ?(?=\w+$)/i, '');
 }
 
 function lastKey(path: string): string {

@@ -25,11 +25,12 @@ export class Evaluator {
   readonly initName: string;
   /** The variables and chosen values of the lines that have fitted. */
   readonly fitted: Set<string> = new Set();
+  /** See `Choices.unrelated`. */
+  readonly unrelated: Set<string> = new Set();
   actions: Actions;
   checks: Checks;
   private readonly options: EvaluatorOptions;
   private readonly shown: ShownValues = new ShownValues();
-  private readonly unrelated: Set<string> = new Set();
   /** The actions with a step that matched a line. */
   private readonly taken: Set<string> = new Set();
   /** The variables that the properties read, and their values in recent steps that violated none. */
@@ -50,7 +51,7 @@ export class Evaluator {
     this.initName = model.init?.name ?? '';
     this.variables = model.module.variables.map(({ name }) => name);
     this.watched = [...this.variables.keys()].filter((v) => this.checks.reads(v));
-    this.mapping = new Mapping(options, this.variables, new Map([[this.initName, start], ...signatures]));
+    this.mapping = new Mapping(options, this.variables, new Map([[this.initName, start], ...signatures]), this.actions.hidden);
     this.renewAt = model.heap.count + (options.garbage ?? LIMITS.garbage);
   }
 

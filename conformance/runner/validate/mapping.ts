@@ -5,11 +5,12 @@ import type { Fields, Json } from '../adapters/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Call, Signature } from './actions.ts';
 import { ACTION, Doubts, isLoggersOwn, spellingKey } from './doubts.ts';
+import type { LoggerLine } from './logger-lines.ts';
 import type { Omissions } from './result.ts';
 import { isCollection, type Shown } from './shown.ts';
 
 export interface MappingOptions {
-  /** For `action`, a parameter, a chosen value, a variable or a part of one: the path of its field, if that is not its name. */
+  /** For `action`, a parameter, a chosen value, a variable or a part of one: the path of its field, if that is not its name. `a|b` means b in lines without a. */
   readonly field?: ReadonlyMap<string, string> | undefined;
   /** For a logged name: the action of the specification, or '' if it names no action. */
   readonly action?: ReadonlyMap<string, string> | undefined;
@@ -39,6 +40,9 @@ const MAX_MESSAGES = 5;
 const PART = /^(\w+)(?:\[[^[\]]+\]|\.\w+)+$/;
 const SELECTOR = /\[([^[\]]+)\]|\.(\w+)/g;
 
+/** The path of the last word before the JSON, where some loggers put the message. */
+const PREFIX = '@prefix';
+
 const NOTHING: Observation = { action: undefined, parameters: {}, chosen: {}, seen: [], owners: [], doubtful: [] };
 
 export class Mapping {
@@ -47,7 +51,9 @@ export class Mapping {
   private readonly variables: readonly string[];
   private readonly actions: ReadonlyMap<string, Signature>;
   private readonly names: readonly string[];
+  private readonly mapped: ReadonlyMap<string, readonly string[]>;
   private readonly paths: readonly string[];
+  private readonly hiddenKeys: readonly string[];
   /** The parts of variables that `field` maps. */
   private readonly parts: readonly string[];
   /** The variables that are read from a field, unless a part has taken that field. */
@@ -61,8 +67,8 @@ export class Mapping {
   private readonly ignored: Set<string> = new Set();
   private readonly messages: Set<string> = new Set();
 
-  /** @throws TlaError `usage` if an option names something that does not exist */
-  constructor(options: MappingOptions, variables: readonly string[], actions: ReadonlyMap<string, Signature>) {
+  /** @param hidden the actions that a line cannot name @throws TlaError `usage` if an option names something that does not exist */
+  constructor(options: MappingOptions, variables: readonly string[], actions: ReadonlyMap<string, Signature>, hidden: readonly string[]) {
     const signatures = [...actions.values()];
     const expected = [...new Set([ACTION, ...variables, ...signatures.flatMap(({ parameters }) => parameters)])];
     const names = [...expected, ...signatures.flatMap(({ choices }) => [...choices.keys()])];
@@ -71,7 +77,9 @@ export class Mapping {
     this.variables = variables;
     this.actions = actions;
     this.names = names;
-    this.paths = [...(options.field?.values() ?? [])];
+    this.mapped = new Map(mapped.map((name) => [name, this.pathOf(name).split('|')]));
+    this.paths = [...this.mapped.values()].flat();
+    this.hiddenKeys = hidden.map(spellingKey);
     this.parts = mapped.filter((name) => this.isPart(name));
     this.wholes = variables.filter((name) => !this.parts.some((part) => this.pathOf(part) === this.pathOf(name)));
     for (const name of mapped)
@@ -85,7 +93,9 @@ export class Mapping {
       variables,
       actions: [...actions].flatMap(([name, { isWhole }]) => (isWhole ? [] : [name])),
       unmapped: expected.filter((name) => !mapped.includes(name)),
+      aliases: [...(options.action ?? [])].flatMap(([logged, name]) => (name === '' ? [] : [logged])),
       paths: this.paths,
+      pathsInUse: (name) => (this.mapped.get(name) ?? [name]).filter((path) => this.used.has(path)),
       ignore: options.ignore ?? [],
     });
   }
@@ -93,22 +103,36 @@ export class Mapping {
   /** True if text that is not valid JSON has the action's field or a variable as a key. */
   readonly mayBeEvent = (text: string): boolean => this.eventKey.test(text);
 
-  read(data: Fields): Observation {
+  /** True for an action of the specification that a line cannot name. */
+  isHidden(action: string): boolean {
+    return this.hiddenKeys.includes(spellingKey(action));
+  }
+
+  read({ data, prefix }: LoggerLine): Observation {
+    if (data === undefined) {
+      this.doubts.inText(prefix, this.pathOf(ACTION));
+      return NOTHING;
+    }
     const fields = new Map<string, Json>();
     this.flatten(data, '', fields);
+    const word = prefix === '' ? undefined : /([\w.-]+)[\s:]*$/.exec(prefix.slice(-100))?.[1];
+    if (word !== undefined && (this.paths.includes(PREFIX) || this.doubts.isAction(word))) fields.set(PREFIX, word);
     const left = new Map(fields);
     const take = (name: string): Json | undefined => {
-      const path = this.pathOf(name);
-      if (!fields.has(path) || this.options.ignore?.includes(path) === true) return undefined;
+      const path = this.mapped.has(name) ? this.mapped.get(name)?.find((one) => fields.has(one)) : name;
+      if (path === undefined || !fields.has(path) || this.options.ignore?.includes(path) === true) return undefined;
       left.delete(path);
       this.used.add(path);
       return fields.get(path);
     };
     const action = this.actionOf(take(ACTION) ?? null);
     const signature = this.actions.get(action ?? '');
-    if (action !== undefined && signature === undefined && this.options.skipOtherMessages) {
-      this.messages.add(this.messages.size < MAX_MESSAGES || this.messages.has(action) ? truncate(action, 40) : '...');
-      this.doubts.skipped(action, left);
+    if (action !== undefined && signature === undefined && this.options.skipOtherMessages && !this.isHidden(action)) {
+      // A message that mentions an action is the likeliest to be a lost event.
+      const room = action.split(/\W+/).some((one) => this.doubts.isAction(one)) ? 2 * MAX_MESSAGES : MAX_MESSAGES;
+      this.messages.add(this.messages.size < room || this.messages.has(action) ? truncate(action, 40) : '...');
+      this.doubts.skipped(action);
+      this.doubts.withoutAction(left, this.pathOf(ACTION));
       return NOTHING;
     }
     const expected = signature?.parameters ?? [];
@@ -118,8 +142,13 @@ export class Mapping {
       ...[...fields.keys()].filter((key) => key.includes('[') && this.isPart(key) && !this.paths.includes(key)),
     ];
     const values = Object.entries(picked([...this.wholes, ...parts], take));
-    const choices = [...(signature?.choices.keys() ?? [])].filter((name) => this.isChoice(name, left));
-    const chosen = picked(choices, take);
+    const choices = [...(signature?.choices.keys() ?? [])];
+    const chosen = picked(choices, (name) => (this.isChoice(name, left) ? take(name) : undefined));
+    const omitted = expected.filter((name) => !Object.hasOwn(parameters, name));
+    for (const [path, x] of left) if (this.isOpened(path, x)) left.delete(path);
+    // A field that is only an index may still be the omitted argument.
+    const doubtful = this.doubts.withoutArguments(omitted, left, parameters) ? omitted : [];
+    for (const name of choices) if (!Object.hasOwn(chosen, name)) this.doubts.withoutChoice(name, left);
     const seen: Shown[] = [];
     for (const [name, value] of values) {
       const keys = this.keysOf(name, take);
@@ -132,18 +161,18 @@ export class Mapping {
       const given = getOrCompute(this.given, action, () => new Set());
       for (const name of [...Object.keys(parameters), ...Object.keys(chosen)]) given.add(name);
     }
-    const omitted = expected.filter((name) => !Object.hasOwn(parameters, name));
     this.ignore(left);
-    if (action === undefined) this.doubts.withoutAction(left);
+    if (action === undefined) this.doubts.withoutAction(left, this.pathOf(ACTION));
     const owners = expected
       .slice(0, omitted[0] === undefined ? undefined : expected.indexOf(omitted[0]))
       .map((name) => parameters[name] ?? null);
-    const doubtful = this.doubts.withoutArguments(omitted, left, parameters) ? omitted : [];
     return { action, parameters, chosen, seen, owners, doubtful };
   }
 
   /** At the end of the log: a reason to think that a field that should have been compared was not. */
-  doubt(): string | undefined {
+  doubt(unrelated: ReadonlySet<string>): string | undefined {
+    const misfit = [...unrelated].find((name) => this.mapped.has(name));
+    if (misfit !== undefined) return `--field names ${this.pathOf(misfit)}, but its value is of another kind than ${misfit}`;
     const missing = this.paths.find((path) => !this.used.has(path));
     return missing === undefined ? this.doubts.first() : `--field names ${missing}, but no line has that field where it would be compared`;
   }
@@ -159,7 +188,7 @@ export class Mapping {
       unseenVariables: this.variables.filter((_, i) => !this.seen.has(i)),
       unseenParameters: ofActions(({ parameters }, given) => parameters.filter((name) => !given.has(name))),
       optionalChoices: ofActions(({ choices }, given) => [...given].filter((name) => choices.get(name) === false)),
-      skippedMessages: [...this.messages],
+      skippedMessages: [...this.messages].sort((a, b) => Number(a === '...') - Number(b === '...')),
     };
   }
 
@@ -176,13 +205,14 @@ export class Mapping {
     return this.options.field?.has(name) === true || (left.has(name) && (isCollection(left.get(name)) || !isLoggersOwn(name)));
   }
 
-  /** In `f[k]`, k is a field of the line, or else a literal key. @returns the keys, or the name of a field that the line lacks */
+  /** In `f[k]`, k is a field of the line, or else a literal key, which an option must quote. @returns the keys, or the name of a field that the line lacks */
   private keysOf(part: string, take: (name: string) => Json | undefined): readonly Json[] | string {
     const keys: Json[] = [];
     if (!PART.test(part)) return keys;
     for (const [, index = '', field] of part.matchAll(SELECTOR)) {
       const key = field ?? take(index);
-      if (key === undefined && this.names.includes(index)) return index;
+      const isField = this.names.includes(index) || (this.mapped.has(part) && literal(index) === index);
+      if (key === undefined && isField) return index;
       keys.push(key === undefined ? literal(index) : key);
     }
     return keys;
@@ -213,11 +243,9 @@ export class Mapping {
     return alike.length === 1 ? alike[0] : name;
   }
 
-  /** Records the fields that are left, and removes those whose parts are listed too. */
-  private ignore(left: Map<string, Json>): void {
+  private ignore(left: ReadonlyMap<string, Json>): void {
     for (const [path, x] of left) {
-      if (this.isOpened(path, x)) left.delete(path);
-      else if (this.ignored.has(path)) this.doubts.ignoredAgain(path, x);
+      if (this.ignored.has(path)) this.doubts.ignoredAgain(path, x);
       else {
         this.ignored.add(this.ignored.size < MAX_IGNORED ? path : '...');
         this.doubts.ignored(path, x);

@@ -95,7 +95,7 @@ export class Pass {
   }
 
   private requireNoDoubt(): void {
-    const { mapping } = this.evaluator;
+    const { mapping, unrelated } = this.evaluator;
     const [idle] = this.timeline.idle;
     if (idle !== undefined) {
       const advice = mapping.doubts.first() ?? '--field maps other field names';
@@ -103,7 +103,7 @@ export class Pass {
         `nothing was compared${this.isMerged ? ` in ${idle}` : ''}, because no line has an action or a variable; ${advice}`,
       );
     }
-    const doubt = mapping.doubt();
+    const doubt = mapping.doubt(unrelated);
     if (doubt !== undefined) throw new OutOfBounds(doubt);
   }
 }

@@ -1,9 +1,11 @@
 /** Says why no step fits a line of an ordinary log, by the closest step or by the false guards. */
 import { orUndefined } from '../../checker/index.ts';
 import { counted, oneLine, shellWords } from '../../support/index.ts';
+import { functionEntries } from '../../traces/index.ts';
 import type { CallStep } from './actions.ts';
 import type { Entry } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
+import { equals } from './json.ts';
 import type { Unexplained } from './result.ts';
 import type { Mismatch } from './shown.ts';
 import type { State } from './specification.ts';
@@ -46,7 +48,8 @@ function reasonOf(evaluator: Evaluator, { entry, states }: Blocked): { readonly 
   const closest = compared((state) => evaluator.steps(entry, state)).find(hasArguments);
   if (closest !== undefined) {
     const message = `no step fits this line ${where}, and the closest one disagrees on ${closest.map(({ name }) => name).join(', ')}`;
-    const advice = clashAdvice(evaluator, entry, entry.action === undefined ? closest.map(({ name }) => name) : []);
+    const advice =
+      partAdvice(evaluator, closest) ?? clashAdvice(evaluator, entry, entry.action === undefined ? closest.map(({ name }) => name) : []);
     return { at: unexplained(entry, message, { differences: differencesOf(closest), ...advice }), lacksChoice: false };
   }
   const { guards, impossible } = actions.refusal(entry, states);
@@ -59,6 +62,17 @@ function reasonOf(evaluator: Evaluator, { entry, states }: Blocked): { readonly 
     Object.keys(entry.chosen).filter((name) => impossible.includes(name)),
   );
   return { at: unexplained(entry, message, { differences: differencesOf(other), guards, ...advice }), lacksChoice: impossible.length > 0 };
+}
+
+/** A line without arguments does not say whose part of a variable it shows. */
+function partAdvice({ actions, mapping, variables }: Evaluator, found: readonly Mismatch[]): Pick<Unexplained, 'advice'> | undefined {
+  const { heap } = actions.model;
+  const isPart = ({ name, log, value = 0 }: Mismatch): boolean =>
+    variables.includes(name) && heap.isFn(value) && functionEntries(heap, value).some(([, part]) => equals(heap, log, part));
+  const name = found.find(isPart)?.name;
+  if (name === undefined) return undefined;
+  const option = shellWords(['--field', `${name}[FIELD]=${mapping.pathOf(name)}`]);
+  return { advice: `if the line shows one server's part of ${name}, add ${option}, where FIELD names that server` };
 }
 
 /** A field may have a name of the specification by chance, as an HTTP `status` does. */

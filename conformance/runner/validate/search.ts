@@ -139,7 +139,7 @@ export class Search {
     const states = this.pass.after(entry, from.state);
     let fits = false;
     for (const state of this.beam === undefined ? states : likelyFirst(entry, states, from.state)) {
-      const candidate = { ...(state === from.state ? from : this.moved(from, state, entry)), cut };
+      const candidate = this.moved(from, state, entry, cut);
       if (this.beam !== undefined && !candidate.isClean) continue;
       this.add(after, candidate, entry);
       fits = true;
@@ -157,14 +157,14 @@ export class Search {
     for (let depth = 0; depth < unlogged && level.length > 0; depth++) {
       level = level.flatMap((from) => {
         const steps = all.size > maxStates ? [] : this.evaluator.steps(anyStep, from.state).filter(({ state }) => state !== from.state);
-        return steps.map(({ state }) => this.moved(from, state, next)).filter((one) => this.add(all, one, next));
+        return steps.map(({ state }) => this.moved(from, state, next, from.cut)).filter((one) => this.add(all, one, next));
       });
     }
     return [...all.values()];
   }
 
-  private moved({ cut, state: before, isClean, violation }: Candidate, state: State, at: Entry): Candidate {
-    const property = isClean ? this.evaluator.violated(before, state) : undefined;
+  private moved({ state: before, isClean, violation }: Candidate, state: State, at: Entry, cut: Cut): Candidate {
+    const property = isClean && state !== before ? this.evaluator.violated(before, state) : undefined;
     return { cut, state, isClean: isClean && property === undefined, violation: violation ?? (property && { property, at }) };
   }
 

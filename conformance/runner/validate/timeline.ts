@@ -87,7 +87,7 @@ export class Timeline {
     let hasGoneBack = false;
     for (const read of loggerLines(log, mapping.mayBeEvent)) {
       const place = { file: log.name, line: read.line };
-      const observed = mapping.read(read.data ?? {});
+      const observed = mapping.read(read);
       const { action, seen, problem } = observed;
       if (problem !== undefined) throw unknownAt(place, problem);
       const isStart = latest === undefined && action === initName && !signatures.has(action);
@@ -102,13 +102,17 @@ export class Timeline {
         log.onNote?.(`${log.name}:${read.line}: the time goes back by more than --skew. The lines of this file keep their order`);
         hasGoneBack = true;
       }
-      yield { ...observed, ...place, time, isStart };
+      // Spreading `observed` would take a large part of a line's time.
+      const { parameters, chosen, owners, doubtful } = observed;
+      yield { action, parameters, chosen, seen, owners, doubtful, file: log.name, line: read.line, time, isStart };
     }
     if (latest === undefined) this.idle.push(log.name);
   }
 
   private unknownAction(action: string): string {
-    const { signatures, files } = this.evaluator;
+    const { signatures, files, mapping } = this.evaluator;
+    if (mapping.isHidden(action))
+      return `has the action ${JSON.stringify(action)}, which a line cannot name, because Next also uses it below \\A or =>, in a recursive operator, or as an argument`;
     const meant = suggestion(action, [...signatures.keys()].slice(1));
     const advice = '--action maps other names, and --skip-other-messages skips such lines';
     return `has the action ${JSON.stringify(action)}, which ${files.spec.path} does not know${meant} (${advice})`;

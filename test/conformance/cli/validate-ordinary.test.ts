@@ -144,6 +144,8 @@ describe('the file', () => {
     ['a truncated line in the middle', `${second.slice(0, 12)}\n${first}\n`, 1, 'log.jsonl:1: this line is not a JSON object'],
     ['a line of text', `starting\n${first}\n`, 0, 'Skipped: 1 line'],
     ['text before an event', `${first}\nINFO ${second}\n`, 0, '2 lines'],
+    ['the action before the JSON', `${first}\nINFO Release {"client":"b"}\n`, 21, 'the field @prefix was ignored'],
+    ['an event in logfmt', `${first}\naction=Release client=b\n`, 21, 'seems to be an event'],
     ['no lines', '\n', 21, 'is empty'],
   ])('a log with %s', (_, log, code, text) => expectResult(validate({ log }), code, text));
 
@@ -191,7 +193,7 @@ describe('the specification', () => {
     ["y' = y /\\ Add(1 \\div x)", 'because the specification fails'],
     ["y' = y /\\ Add(RandomElement({1, 2}))", 'random operators'],
   ])('a line is not judged if the steps of %s cannot be listed', (next, text) =>
-    expectResult(validate({ body: `${COUNTER}Next == ${next}`, log: [add(2, 2)] }), 21, text),
+    expectResult(validate({ body: `${COUNTER}Next == ${next}`, log: [add(2, 2)] }, '--skip-other-messages'), 21, text),
   );
 
   it.each<[string, string, readonly object[], number, string]>([
