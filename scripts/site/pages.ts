@@ -163,6 +163,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/other-languages.md', 'Go, Rust and Python'],
     ['docs/replay.md'],
     ['docs/validate.md'],
+    ['docs/raft-logs.md'],
     ['docs/other-logs.md', 'Logs of other implementations'],
     ['docs/model-checker.md'],
     ['docs/tlc-and-apalache.md'],
