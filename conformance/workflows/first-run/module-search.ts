@@ -1,6 +1,7 @@
 /** Searches a repository for the modules that a configuration needs. */
 import { posix } from 'node:path';
 import { loadModel, loadModule, orUndefined, type Source, TlaError } from '../../checker/index.ts';
+import { isDirective } from '../../runner/index.ts';
 import { findSpec, type SpecFiles } from '../../runner/index-node.ts';
 
 export interface Repository {
@@ -32,13 +33,17 @@ export function missingImport(repository: Repository, spec: string, config: Sour
 /** Loading a module takes time, and a distant one is an unlikely match. */
 const MAX_CANDIDATES = 40;
 
-/** The modules that define everything that the configuration names. Those with the fewest unused constants in it come first. */
+/** The modules that define everything that the configuration names. A module that lacks one of its constants only gets a warning, and comes later. */
 export function fittingModules(repository: Repository, config: Source): readonly string[] {
-  const fits = nearestFirst(config.path, repository.modules)
+  const modules = nearestFirst(config.path, repository.modules);
+  // The right module may also need a library, which is proposed next.
+  const folders = [...new Set(modules.map((path) => posix.dirname(path)))];
+  const fits = modules
+    .filter((path) => isDirective(`module: ${pathFrom(config, path)}`))
     .slice(0, MAX_CANDIDATES)
     .flatMap((path) => {
       const model = orUndefined(() => {
-        const { spec, read } = filesOf(repository, path, config);
+        const { spec, read } = filesOf(repository, path, config, folders);
         return loadModel(spec, config, read);
       });
       return model === undefined ? [] : [{ path, warnings: model.warnings.length }];
@@ -46,8 +51,8 @@ export function fittingModules(repository: Repository, config: Source): readonly
   return fits.sort((a, b) => a.warnings - b.warnings).map(({ path }) => path);
 }
 
-function filesOf({ root }: Repository, spec: string, config: Source): SpecFiles {
-  return findSpec(root, spec, { config: config.path, configText: config.text });
+function filesOf({ root }: Repository, spec: string, config: Source, library: readonly string[] = []): SpecFiles {
+  return findSpec(root, spec, { config: config.path, configText: config.text, library });
 }
 
 function nearestFirst(file: string, paths: readonly string[]): readonly string[] {

@@ -78,9 +78,9 @@ describe('proposals', () => {
   });
 
   it('finds the module of a configuration, and leaves out one that has none', async () => {
-    folder.write({ ...finite(), 'Other.tla': '---- MODULE Other ----\n====', 'small.cfg': BASE, 'lost.cfg': 'SPECIFICATION Gone' });
+    folder.write({ ...LAYERED, 'small.cfg': BASE, 'lost.cfg': 'SPECIFICATION Gone' });
     await init('--accept', 'all');
-    expect(folder.read('small.cfg')).toContain('module: ./M.tla');
+    expect(folder.read('small.cfg')).toContain('module: ./a/M.tla\n\\* library: ./my lib');
     expect(await check()).toMatchObject({ code: 0, out: expect.stringMatching(/2 of 2 .*lost\.cfg/) });
   });
 

@@ -21,6 +21,7 @@ test.each<[Edit, readonly string[]]>([
   [['Dial.cfg', '4', '4 ACTION_CONSTRAINT Rest'], ['ACTION_CONSTRAINT Rest added']],
   [['Dial.cfg', '4', '4 VIEW Top'], ['VIEW Top added']],
   [['Dial.cfg', '4', '4 CHECK_DEADLOCK FALSE'], ['CHECK_DEADLOCK changed']],
+  [['Dial.cfg', '4', '4 (* expect: holds (simulate 5) *)'], ['expect changed']],
   [['Dial.tla', 'Top == 5', 'Top == 6'], ['INVARIANT Safe changed']],
   [['Dial.tla', '/\\ x < 9', '        /\\ x < 9'], ['INVARIANT Nested changed']],
   [['Dial.tla', 'WF_x(Turn)', 'SF_x(Turn)'], ['fairness changed']],
