@@ -38,7 +38,7 @@ describe('an expect comment', () => {
     ['\\* expect:', /is not an expected verdict/],
     ['\\* expect: violates', /is not an expected verdict/],
     ['\\* expect: violates A and B', /is not an expected verdict/],
-    ['\\* expect: holds (slwo)', /is not an expected verdict/],
+    ['\\* expect: holds (slwo)', /is not a setting/],
     ['\\* expected: deadlock', /begins with "expect:", not with "expected:"/],
     ['\\* exepct: violate Safe', /not with "exepct:"/],
     ['\\* expect violates Safe', /not with "expect"/],
