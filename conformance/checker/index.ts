@@ -122,7 +122,7 @@ export {
 } from './semantics/ir.ts';
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
 export { actionProperties, buildModel, hasBehaviour, type Model, onlyDefinitions, withoutProperties } from './semantics/model.ts';
-export type { ModuleReader } from './semantics/modules.ts';
+export { LIBRARY_ADVICE, type ModuleReader } from './semantics/modules.ts';
 export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semantics/rewrite.ts';
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';

@@ -102,7 +102,7 @@ export { commentsOf, expectationText, expectText, isDirective, type Mark } from 
 export { type Limits, limitsText } from './project/limits.ts';
 export { hasOverrides, type Overrides, refuseMisspelledOverrides } from './project/overrides.ts';
 export { Properties, propertyTitle, uncheckedProperties } from './project/properties.ts';
-export { boundsText, namedSubject, type Subject, settingsOf, subjectOf } from './project/subject.ts';
+export { allowsDeadlock, boundsText, namedSubject, type Subject, settingsOf, subjectOf } from './project/subject.ts';
 export { constantsIn, falseGuards, type Guard, guardText } from './replay/guards.ts';
 export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
 export { failureText } from './replay/text.ts';

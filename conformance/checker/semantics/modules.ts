@@ -25,6 +25,9 @@ import { Substitutions } from './substitutions.ts';
 /** Returns the text of the module `name`, which the module in `from` refers to, or undefined if it is not found. */
 export type ModuleReader = (name: string, from: Source) => Source | undefined;
 
+/** The remedy for a missing module. Not every command has the option, so the comment comes first. */
+export const LIBRARY_ADVICE = 'add the comment \\* library: ./FOLDER to the configuration, or run check with --library FOLDER';
+
 /** Declarations collected for one context (the root, or one instance). */
 interface Context {
   /** The surroundings that give values to declared names; undefined for the root. */
@@ -160,8 +163,10 @@ class Loader {
     const source = this.read(name, this.standard.has(from) ? this.rootSource : from) ?? this.library(name);
     const beside = source === undefined ? this.besideRoot(name) : undefined;
     if (beside !== undefined) return beside;
-    if (source === undefined)
-      throw new Unreadable('parse', `Cannot find module ${name} (looked beside ${from.path} and among the standard modules)`, loc);
+    if (source === undefined) {
+      const searched = `looked beside ${from.path} and among the standard modules`;
+      throw new Unreadable('parse', `Cannot find module ${name} (${searched}). If it is in another folder, ${LIBRARY_ADVICE}`, loc);
+    }
     const module = this.parse(source);
     // A cached parse result may refer to a different Source object.
     if (this.standard.has(source)) this.standard.add(module.source);

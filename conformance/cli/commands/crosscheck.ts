@@ -332,6 +332,11 @@ function agreement(reports: readonly Report[]): string {
   ].join(', ');
 }
 
+function deadlockLimit(reports: readonly Report[]): string {
+  const { length } = reports.filter(({ subject }) => subject.expected?.verdict === 'deadlock');
+  return length === 0 ? '' : ` Not checked: the states past the expected deadlock of ${counted(length, 'model')}.`;
+}
+
 function claim(summary: Summary): string {
   const { verdict, reports, engines, absent, planned, workers, bound } = summary;
   const count = (wanted: CrosscheckVerdict): number => reports.filter((r) => r.verdict === wanted).length;
@@ -346,7 +351,7 @@ function claim(summary: Summary): string {
   const who = `compared: ${told.join(', ')}.${missing}${threads}`;
   switch (verdict) {
     case 'agree':
-      return `Shown: ${agreement(reports)}; ${who}`;
+      return `Shown: ${agreement(reports)}; ${who}${deadlockLimit(reports)}`;
     case 'disagree':
       return `Not shown: the engines or the record disagree on ${counted(count('disagree'), 'model')} of ${planned}; ${who}`;
     case 'incomplete':

@@ -105,6 +105,11 @@ function failureLines(row: Row, isDetailed: boolean, colors: Colors): readonly s
   ];
 }
 
+function deadlockClaim(rows: readonly Row[]): string {
+  const { length } = rows.filter((row) => row.allowsDeadlock);
+  return length === 0 ? '' : ` Not checked: deadlock in ${counted(length, 'configuration')}.`;
+}
+
 const MAX_UNCHECKED = 3;
 
 /** Names the checks that expected violations cut short. */
@@ -157,7 +162,7 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
   const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
   const start = rows.some((row) => row.problem?.message === INTERRUPTED) ? 'Interrupted: ' : '';
   const audited = auditText(...rows.map(({ audit }) => audit));
-  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${uncheckedClaim(rows)}${rest} ${audited}${cachedText(rows, 'configuration')}`;
+  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${deadlockClaim(rows)}${uncheckedClaim(rows)}${rest} ${audited}${cachedText(rows, 'configuration')}`;
 }
 
 export function folderDocument(run: FolderRun): object {
@@ -166,9 +171,9 @@ export function folderDocument(run: FolderRun): object {
     ...{ config, spec, status, expected, found, ...counts, seconds: roundSeconds(time), cached: row.cached },
     ...{ message: problem?.message, details: problem?.details, places: problem?.places },
     warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
-    unchecked: row.unchecked,
     simulated: row.isSimulated,
     cutShort: row.isCutShort,
+    unchecked: row.allowsDeadlock ? ['deadlock'] : row.unchecked,
     ...{ testedElsewhere: row.testedElsewhere, bounds: row.bounds, audit: row.audit, command: row.command, check: row.document },
   }));
   const verdict = folderVerdict(run);

@@ -31,7 +31,7 @@ export function refusalWarnings({ suspectRefusals }: Nodes): readonly RaftWarnin
     const text = `${error.name}: ${error.message}`;
     return {
       message: `\`${type.toLowerCase()}\` refused a request with an error that looks like a bug (${oneLine(truncate(text, 200))})`,
-      details: `${errorText(text, error)}\nIf the refusal is intended, use a plain Error.`,
+      details: `${errorText(text, error)}\nIf the refusal is intended, use a plain Error, which the kit does not report.`,
     };
   });
 }

@@ -110,6 +110,7 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
     lateTimers,
     neverOverlap: options.neverOverlap,
     returns,
+    listsActions: options.actions !== undefined,
     handlers: handlers && { title, names: Object.keys(handlers), isListed, hasOtherModels: models.length > 1 },
     command: undefined,
     driver: (setting) => new InProcess(options, undefined, setting),

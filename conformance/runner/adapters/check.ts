@@ -237,7 +237,9 @@ function reasonsOf({ graph, description, variants, merger, variables, uncompared
 function notTriedBy({ graph, description, plan }: LiveModel): readonly string[] {
   const cut = `some races after ${plan.cutAt} or more steps, because their search has a budget of ${grouped(MAX_MOVES)} moves unless --max-states is set`;
   const own = graph.options.driver.notTried?.(description.hasRaces || description.races !== undefined) ?? [];
-  return plan.cutAt === undefined ? own : [cut, ...own];
+  // A list that repeats a guard of the specification hides that the code lacks the guard.
+  const isListed = description.listsActions ?? graph.roots[0]?.seen.actions !== undefined;
+  return [...(plan.cutAt === undefined ? [] : [cut]), ...own, ...(isListed ? ['calls that `actions` does not list'] : [])];
 }
 
 function summarized(live: LiveModel, result: LockstepResult): LockstepResult {

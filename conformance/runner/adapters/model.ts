@@ -29,6 +29,8 @@ export interface Description {
   readonly deviations: readonly string[];
   /** True if the runner chooses the order in which awaited calls complete. */
   readonly hasRaces: boolean;
+  /** Whether the binding has `actions`. For another program, only its replies show that. */
+  readonly listsActions?: boolean;
   /** With `hasRaces`, the number of calls that may overlap. */
   readonly concurrency?: number | undefined;
   /** The same system with overlapping calls. It is searched after this one, if the code turns out to be async. */

@@ -249,6 +249,12 @@ export class Scheduler {
     if (task !== undefined && task !== this.tasks.group[0]) task.isSkipped = true;
   }
 
+  /** Like `skip`, but for a guard that the user wrote. It may hide a bug of the code, so the verdict names the action. */
+  holdBack(): void {
+    if (this.isInMove) this.seen.heldBack.add(this.currentTask().action.type);
+    this.skip();
+  }
+
   private currentTask(): Task {
     const own = this.context.getStore()?.task;
     return (own && this.tasks.group.includes(own) ? own : this.move.started.at(-1)) ?? this.tasks.background();
@@ -382,7 +388,8 @@ export class Scheduler {
       return { ...effects, ...this.closeGroup() };
     }
     const stuck = settings.isVirtual || held.length + clock.timers.size > 0 ? undefined : tasks.running;
-    if (stuck !== undefined) throw new Error(`${stuck.text} ${NEVER_RETURNS}`);
+    if (stuck !== undefined)
+      throw new Error(`${stuck.text} ${NEVER_RETURNS}. If it should wait for a later action, set \`clock: 'virtual'\``);
     if (effects.steps !== undefined) this.group.isReported = true;
     if (!this.isBusy) {
       for (const { delay } of clock.timers.values()) this.seen.longestLeft = Math.max(this.seen.longestLeft, delay);

@@ -18,10 +18,12 @@ export class Seen {
   readonly ticks: Set<string> = new Set();
   readonly returning: Set<string> = new Set();
   readonly waiting: Set<string> = new Set();
+  /** The types of the actions whose handler has called `world.skip`. */
+  readonly heldBack: Set<string> = new Set();
 
   /** @param hasOverlap true if this search or another one lets calls overlap */
   notTried({ firesTimers, lateness, neverOverlap }: Scheduling, hasOverlap: boolean): readonly string[] {
-    const { isAsync, usesTimers, ticks, longestLeft } = this;
+    const { isAsync, usesTimers, ticks, longestLeft, heldBack } = this;
     const isTimeFrozen = !firesTimers && ticks.size === 0;
     return [
       isAsync && !hasOverlap && 'overlapping calls, although the code is async',
@@ -30,6 +32,7 @@ export class Seen {
       usesTimers && isTimeFrozen && 'timers with a delay, because no action moved the time',
       firesTimers && longestLeft > this.longestFired && `a timer of ${longestLeft} ms, because shorter timers always came first`,
       usesTimers && !isTimeFrozen && lateness === undefined && 'late timers (`lateTimers`)',
+      heldBack.size > 0 && `the calls of ${namesIn(heldBack)} that the binding holds back (\`world.skip\`)`,
     ].filter((text) => text !== false);
   }
 

@@ -2,8 +2,7 @@
 import type { Action } from './contract.ts';
 import { type Edge, edgesFrom, type Graph, type Local, merged } from './graph.ts';
 
-export const NEVER_RETURNS =
-  'never returns. It is deadlocked, or it awaits something that the binding does not wrap. If it should wait for a later action, do not return its promise';
+export const NEVER_RETURNS = 'never returns. It is deadlocked, or it awaits something that the binding does not wrap';
 
 /** Ends the message about a call whose wait no later action ends. */
 export const MAY_WAIT = 'If that is right, start it with `world.calls`';

@@ -10,7 +10,7 @@ export type Caller = 'create' | 'act' | 'the handler' | 'read' | 'teardown' | 'A
 const NO_LOCK = 'It must not wait for a lock or another call, or for a virtual timer';
 const IF_LATE: Readonly<Record<Caller, string>> = {
   create: 'If it waits for a virtual timer, call `world.advance` before it waits',
-  act: "If it should wait for a later action or a timer, set `clock: 'virtual'`, or do not return its promise",
+  act: "If it should wait for a later action or a timer, set `clock: 'virtual'`, and remove any `copy`",
   'the handler': 'If it should wait for a later action or a timer, remove `copy`',
   read: NO_LOCK,
   teardown: NO_LOCK,

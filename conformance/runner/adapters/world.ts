@@ -93,7 +93,7 @@ export class Surroundings {
         return new TrackedCalls(clients, names, scheduler);
       },
       skip: () => {
-        scheduler.skip();
+        scheduler.holdBack();
         return UNCHANGED;
       },
       choose: (options) => this.choose(options),

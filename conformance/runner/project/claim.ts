@@ -2,7 +2,7 @@
 import { type AuditSummary, algorithmPlaces, formatLoc, type Loc, mergeAudits, type VacuityWarning } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { counted, grouped } from '../../support/index.ts';
-import { namesText, type Subject, type Wanted } from './subject.ts';
+import { allowsDeadlock, namesText, type Subject, type Wanted } from './subject.ts';
 
 /** The names of the engines in messages. */
 export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = { embedded: 'Lockstep', tlc: 'TLC', apalache: 'Apalache' };
@@ -11,7 +11,7 @@ export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = { embed
 export function claimText(answer: Answer, subject: Subject): string {
   const outcome =
     answer.verdict === 'ok'
-      ? `${successText(answer, subject)}${uncheckedClaim(answer)}${unsoundClaim(answer)}${vacuityClaim(answer)}`
+      ? `${successText(answer, subject)}${uncheckedClaim(answer, subject)}${unsoundClaim(answer)}${vacuityClaim(answer)}`
       : failureText(answer, subject);
   const hasVerdict = answer.engine === 'embedded' && answer.verdict !== 'error' && answer.verdict !== 'incomplete';
   return [outcome, subject.bounds, hasVerdict && auditText(answer.search?.audit), answer.cached && 'From the cache.']
@@ -118,8 +118,9 @@ export function covers({ unchecked = [] }: Answer, check: string): boolean {
   return !unchecked.includes(check);
 }
 
-function uncheckedClaim({ unchecked = [] }: Answer): string {
-  return unchecked.length === 0 ? '' : ` Not checked: ${unchecked.join(', ')}.`;
+function uncheckedClaim({ unchecked = [] }: Answer, subject: Subject): string {
+  const all = new Set([...unchecked, ...(allowsDeadlock(subject) ? ['deadlock'] : [])]);
+  return all.size === 0 ? '' : ` Not checked: ${[...all].join(', ')}.`;
 }
 
 function unsoundClaim({ engine, unsound }: Answer): string {

@@ -50,6 +50,11 @@ export interface Subject {
   formulaOf(name: string | undefined): Loc | undefined;
 }
 
+/** Whether the model has behaviours, and the check for deadlocks is turned off. */
+export function allowsDeadlock({ deadlock, wanted }: Subject): boolean {
+  return !deadlock && wanted?.behaves === true;
+}
+
 /** The settings that come from the command line. */
 type Asked = Pick<Subject, 'steps'> & { readonly deadlock: boolean };
 

@@ -3,7 +3,7 @@
 import { basename } from 'node:path';
 import { type AuditSummary, exitCodeOf, TlaError } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
-import { expectationText } from '../../runner/index.ts';
+import { allowsDeadlock, expectationText } from '../../runner/index.ts';
 import {
   briefText,
   type ConfigModel,
@@ -54,6 +54,8 @@ export interface Row {
   readonly testedElsewhere?: readonly (Pick<Problem, 'message' | 'places'> & { readonly by: readonly string[] })[];
   /** The command that checks only this model. */
   readonly command?: string;
+  /** Set if the model holds, but the check for deadlocks is turned off. */
+  readonly allowsDeadlock?: true;
   readonly bounds?: string | undefined;
   readonly audit?: AuditSummary | undefined;
   /** Set if the row came from `--cache`. `notCached` says why it could not be stored there. */
@@ -151,6 +153,7 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
     ...{ ...about(job), command, counts, seconds: 0, bounds: subject.bounds, audit: answer.search?.audit },
     ...(found && { found: briefText(found) }),
     ...(isSimulated && { isSimulated, found: NO_VIOLATION }),
+    ...(found?.verdict === 'holds' && allowsDeadlock(subject) && { allowsDeadlock: true }),
     status: 'passed',
     warnings: [...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)), ...vacuity],
   };

@@ -135,7 +135,7 @@ function limitsOf({ skipped, isDeterministic, counts }: RaftSearch, { pending }:
 }
 
 function boundsOf(
-  { sizes, faults: { isOrdered, duplicates, restarts } }: Kit,
+  { sizes, faults: { isOrdered, duplicates, restarts, overlaps: mayOverlap } }: Kit,
   features: RaftSearch['features'],
   overlaps: boolean,
 ): string {
@@ -144,6 +144,7 @@ function boundsOf(
   const parts = [
     restarts ? `restarts between steps${features.has('pause') ? ' and in pauses' : ''}` : 'no restarts',
     ...(overlaps ? ['overlapping handlers'] : []),
+    ...(mayOverlap ? [] : ['one handler at a time (`overlaps: false`)']),
   ];
   return `Bounds: ${nodes} nodes; ${faults.join(', ')} messages; ${parts.join('; ')}.`;
 }

@@ -3,6 +3,7 @@
 import { basename, resolve } from 'node:path';
 import {
   allOf,
+  LIBRARY_ADVICE,
   type Model,
   misleadingFields,
   orUndefined,
@@ -68,7 +69,7 @@ export function parserLines(
   const [, ...others] = error === undefined ? [] : allOf(error.cause instanceof TlaError ? error.cause : error);
   const errors = (error === undefined ? [] : [error, ...others]).map(({ loc, message }) => ({
     place: loc === undefined ? 'Unknown location' : placeOf(loc),
-    text: message,
+    text: message.replace(LIBRARY_ADVICE, 'add -DTLA-Library=FOLDER to JAVA_TOOL_OPTIONS'),
   }));
   return [
     ...files.map(parsing),

@@ -66,7 +66,7 @@ it.for([
 
 it('with Apalache, `check` prints "Not checked: assertions" for a specification that calls Assert', async () => {
   folder.write({ 'Lift.tla': '---- MODULE Lift ----\nEXTENDS TLC\nNext == Assert(FALSE, "stuck")\n====\n' });
-  expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(/ Not checked: assertions\.\n$/);
+  expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(/ Not checked: assertions, deadlock\.\n$/);
 });
 
 describe('model options on the command line', () => {

@@ -48,7 +48,7 @@ async function check(name: string, ...flags: readonly string[]): Promise<Ran> {
 describe('a verdict of TLC', () => {
   const cases: readonly (readonly [name: string, code: number, out: RegExp])[] = [
     ['ok', 0, /^OK no violation in any reachable state\n\nstates {5}79 distinct, 137 generated\ndepth {6}7\n/],
-    ['live', 0, /\nProved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties\.$/],
+    ['live', 0, /\nProved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties\. Not checked: deadlock\.$/],
     ['none', 21, /^INCOMPLETE nothing was checked: the initial predicate has no solution\n/],
     [
       'safety',
@@ -67,7 +67,7 @@ describe('a verdict of TLC', () => {
     [
       'simulate',
       0,
-      /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. States that they did not reach were not checked\.$/,
+      /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. States that they did not reach were not checked\. Not checked: deadlock\.$/,
     ],
   ];
   it.each(cases)("`check --engine tlc` derives its verdict and exit code from TLC's output (case: %s)", async (name, code, out) => {

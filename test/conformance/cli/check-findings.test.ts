@@ -60,7 +60,7 @@ describe('a report of TLC', () => {
       ['MCSmall (live.cfg) by TLC', 1],
       ['MCSmall (live.cfg) by TLC', 0],
     ]);
-    expect(claim).toBe('Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties.');
+    expect(claim).toBe('Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties. Not checked: deadlock.');
   });
 
   it('for a model without Init and Next, the report says only that its ASSUME statements hold', async () => {

@@ -57,4 +57,5 @@ it('the error for a missing module points at the EXTENDS statement that imports 
     150,
     expect.stringContaining('line 2, col 9 to line 2, col 15 of module Middle\n\nCannot find module Nowhere'),
   ]);
+  expect(out).toContain('add -DTLA-Library=FOLDER');
 });

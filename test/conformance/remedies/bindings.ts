@@ -1,0 +1,221 @@
+/** The remedies that `conform` and `replay` suggest for bindings. */
+import { type Adapter, type LiveOptions, liveBinding, traceBinding, type World } from '../../../conformance/runner/adapters/index.ts';
+import { type ExpectOptions, expectLockstep, expectReplay } from '../../../conformance/workflows/vitest/index.ts';
+import { module, project } from '../runner/adapters/support.ts';
+import { type Check, outcomeOf, type Remedy } from './remedy.ts';
+
+const traceOf = (...values: readonly number[]): string => JSON.stringify({ vars: ['x'], states: values.map((x) => ({ x })) });
+const UP = "VARIABLE x\nInit == x = 0\nAdd == x < 3 /\\ x' = x + 1";
+
+const folder = project();
+folder.write({
+  ...module('Up', `${UP}\nNext == Add`),
+  ...module('Idle', `${UP}\nReset == x = 9 /\\ x' = 0\nNext == Add \\/ Reset`),
+  ...module('Guarded', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 1\nNext == x < 3 /\\ Add"),
+  'up.itf.json': traceOf(0, 1, 2, 3),
+});
+
+interface System {
+  x: number;
+  calls: number;
+  timer?: NodeJS.Timeout;
+}
+
+type Step = (system: System, action: { readonly type: string }, world: World) => unknown;
+type Add = { readonly type: 'Add' };
+type Options = Partial<LiveOptions & Omit<Adapter<System, Add, object>, 'act'>>;
+type Binding = ReturnType<typeof liveBinding>;
+
+const BASE = { create: (): System => ({ x: 0, calls: 0 }), read: ({ x }: System) => ({ x }) };
+
+const acts = (act: Step, options: Options = {}): Binding => liveBinding<System, Add, object>({ spec: 'Up.tla', ...BASE, act, ...options });
+const handles = (Add: Step, options: Options = {}): Binding =>
+  liveBinding<System, Add, object>({ spec: 'Up.tla', ...BASE, ...options, handlers: { Add } });
+
+function run(binding: Binding, options: ExpectOptions = {}): Check {
+  return () => outcomeOf(expectLockstep(binding, { root: folder.path, ...options }));
+}
+
+function replay(binding: Binding, trace: string): Check {
+  return () => outcomeOf(expectReplay(binding, `${folder.path}/${trace}`, { root: folder.path }));
+}
+
+function add(system: System): void {
+  if (system.x < 3) system.x += 1;
+}
+
+// Each of the following steps has a planted bug.
+
+const lacksGuard: Step = (system) => {
+  system.x += 1;
+};
+
+const lacksReset: Step = (system, { type }) => {
+  if (type === 'Add') add(system);
+};
+
+const stopsAt2000: Step = (system) => {
+  if (system.x < 2000) system.x += 1;
+};
+
+const failsAtCall500: Step = (system) => {
+  system.calls += 1;
+  if (system.calls === 500) system.x = 9;
+  add(system);
+};
+
+const failsAfterAMinute: Step = (system) => {
+  add(system);
+  system.timer ??= setTimeout(() => Object.assign(system, { x: 9 }), 60_000).unref();
+};
+
+const hangs = async (system: System): Promise<void> => {
+  add(system);
+  await new Promise(() => {});
+};
+
+const stopsEarly: Step = (system, _, world) => {
+  if (system.x === 2) return world.took();
+  add(system);
+  return world.took({ type: 'Add' });
+};
+
+function dropsSecondCall(onDrop: (world: World) => unknown): Step {
+  return async (system, _, world) => {
+    if (system.calls > 0) return onDrop(world);
+    system.calls = 1;
+    await Promise.resolve();
+    system.calls = 0;
+    return add(system);
+  };
+}
+
+export const OF_BINDINGS: readonly Remedy[] = [
+  {
+    name: 'CONSTRAINT',
+    before: run(handles(stopsAt2000, { spec: 'Endless.tla' })),
+    advice: 'CONSTRAINT',
+    after: run(handles(stopsAt2000, { spec: 'Bounded.tla' })),
+    loses: 'Bounds: constraint Small.',
+  },
+  {
+    name: 'conform --max-states',
+    before: run(handles(failsAtCall500)),
+    advice: 'set --max-states',
+    after: run(handles(failsAtCall500), { maxStates: 100 }),
+    finds: '100 states',
+  },
+  {
+    name: 'a key that leaves out a field',
+    before: run(handles(failsAtCall500)),
+    advice: 'a `key` that leaves out',
+    after: run(handles(failsAtCall500, { key: ({ x }) => x })),
+    loses: 'the proof assumes that the key identifies all state',
+  },
+  {
+    name: 'variants',
+    before: run(handles(failsAtCall500)),
+    advice: 'set `variants: 8`',
+    after: run(handles(failsAtCall500, { variants: 8 })),
+    loses: "keeps at most 8 of the code's `variants`",
+  },
+  {
+    name: 'a virtual clock for a real timer',
+    before: run(acts(failsAfterAMinute, { key: ({ x }) => x })),
+    advice: "`clock: 'virtual'`",
+    after: run(acts(failsAfterAMinute, { key: ({ x }) => x, clock: 'virtual' })),
+    loses: 'timers with a delay, because no action moved the time',
+  },
+  {
+    name: 'a virtual clock that stops the time',
+    before: run(handles(failsAfterAMinute)),
+    advice: "To stop the time instead, set `clock: 'virtual'`",
+    after: run(handles(failsAfterAMinute, { clock: 'virtual' })),
+    loses: 'timers with a delay, because no action moved the time',
+  },
+  {
+    name: 'a virtual clock for a call that waits',
+    before: run(acts(hangs, { timeout: 0.1 })),
+    advice: "set `clock: 'virtual'`",
+    after: run(acts(hangs, { clock: 'virtual' })),
+    loses: 'some calls of `act` were left waiting',
+  },
+  {
+    name: 'teardown',
+    // The message that suggests it needs a real timer that throws after its action.
+    after: run(acts(failsAfterAMinute, { key: ({ x }) => x, teardown: ({ timer }) => clearTimeout(timer) })),
+    loses: 'leaves a real timer running',
+  },
+  {
+    name: 'a virtual clock for a call that waits in a race',
+    before: run(acts(hangs, { concurrency: 2 })),
+    advice: "set `clock: 'virtual'`",
+    after: run(acts(hangs, { concurrency: 2, clock: 'virtual' })),
+    loses: 'some calls of `act` were left waiting',
+  },
+  {
+    name: 'remove copy',
+    before: run(handles(hangs, { timeout: 0.1, copy: (system) => ({ ...system }) })),
+    advice: 'remove `copy`',
+    after: run(handles(hangs)),
+    finds: 'does not return',
+  },
+  {
+    name: 'world.calls',
+    before: run(handles(hangs)),
+    advice: 'start it with `world.calls`',
+    after: run(handles((system, _, world) => world.calls(['client']).start('client', () => hangs(system)))),
+    loses: 'comparing when the waiting calls of Add return',
+  },
+  {
+    name: 'world.skip',
+    before: run(handles(dropsSecondCall(() => {}))),
+    advice: 'return `world.skip()`',
+    after: run(handles(dropsSecondCall((world) => world.skip()))),
+    loses: 'the calls of Add that the binding holds back',
+  },
+  {
+    name: 'world.skip, with act',
+    before: run(
+      acts(
+        dropsSecondCall(() => {}),
+        { concurrency: 2 },
+      ),
+    ),
+    advice: 'return `world.skip()`',
+    after: run(
+      acts(
+        dropsSecondCall((world) => world.skip()),
+        { concurrency: 2 },
+      ),
+    ),
+    loses: 'the calls of Add that the binding holds back',
+  },
+  {
+    name: 'the relation refines',
+    before: run(handles(stopsEarly)),
+    advice: "needs relation: 'refines'",
+    after: run(handles(stopsEarly, { relation: 'refines' })),
+    loses: 'a skipped step is not detected',
+  },
+  {
+    name: 'list the actions',
+    before: run(handles(lacksGuard, { spec: 'Guarded.tla' })),
+    advice: 'list the calls with `actions`',
+    after: run(handles(lacksGuard, { spec: 'Guarded.tla', actions: ({ x }) => (x < 3 ? [{ type: 'Add' }] : []) })),
+    loses: 'calls that `actions` does not list',
+  },
+  {
+    name: 'no coverage',
+    // `init --from` suggests it.
+    after: run(acts(lacksReset, { spec: 'Idle.tla' }), { coverage: 'none' }),
+    loses: 'Never taken, so not compared: Reset',
+  },
+  {
+    name: 'a trace binding with actions',
+    before: replay(traceBinding({ ...BASE, act: lacksGuard }), 'up.itf.json'),
+    advice: 'Add `actionOf` or `actions`',
+    after: replay(traceBinding({ ...BASE, act: lacksGuard, actions: () => [{ type: 'Add' }] }), 'up.itf.json'),
+    loses: 'whether the code refuses the steps that the model forbids',
+  },
+];
