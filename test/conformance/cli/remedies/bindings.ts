@@ -1,7 +1,7 @@
 /** The remedies that `conform` and `replay` suggest for bindings. */
-import { type Adapter, type LiveOptions, liveBinding, traceBinding, type World } from '../../../conformance/runner/adapters/index.ts';
-import { type ExpectOptions, expectLockstep, expectReplay } from '../../../conformance/workflows/vitest/index.ts';
-import { module, project } from '../runner/adapters/support.ts';
+import { type Adapter, type LiveOptions, liveBinding, traceBinding, type World } from '../../../../conformance/runner/adapters/index.ts';
+import { type ExpectOptions, expectLockstep, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
+import { module, project } from '../../runner/adapters/support.ts';
 import { type Check, outcomeOf, type Remedy } from './remedy.ts';
 
 const traceOf = (...values: readonly number[]): string => JSON.stringify({ vars: ['x'], states: values.map((x) => ({ x })) });

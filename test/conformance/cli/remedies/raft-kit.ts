@@ -1,7 +1,7 @@
 /** The remedies that the Raft kit suggests. */
-import type { Message, Raft } from '../../../conformance/workflows/init/templates/raft/src/raft.ts';
-import { expectLockstep } from '../../../conformance/workflows/vitest/index.ts';
-import { BUGS, bindingOf, type Edits, type Options, reportOf } from '../clusters/raft-kit/planted.ts';
+import type { Message, Raft } from '../../../../conformance/workflows/init/templates/raft/src/raft.ts';
+import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import { BUGS, bindingOf, type Edits, type Options, reportOf } from '../../clusters/raft-kit/planted.ts';
 import { type Check, outcomeOf, type Remedy } from './remedy.ts';
 
 const SMALL = { nodes: [3], runs: 12 } as const;

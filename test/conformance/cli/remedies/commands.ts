@@ -1,5 +1,5 @@
 /** The remedies that `check`, `replay` and `mutate` suggest. */
-import { Folder, spec } from '../cli/support.ts';
+import { Folder, spec } from '../support.ts';
 import type { Check, Remedy } from './remedy.ts';
 
 /** The model may stop at 1. Its planted bugs are that it reaches 5, and that it gets stuck there. */
@@ -12,7 +12,7 @@ None == CHOOSE n : n \\notin Nat
 Defined == x # None
 Guarded == x > 9 => x = 0`;
 
-const LIVE = new URL('../../../conformance/runner/adapters/index.ts', import.meta.url);
+const LIVE = new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url);
 const MAY_STOP = 'CHECK_DEADLOCK FALSE';
 const SMALL = `INVARIANT Small ${MAY_STOP}`;
 const FOLDER = 'check . --workers 1';
