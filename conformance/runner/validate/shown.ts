@@ -48,8 +48,9 @@ export class ShownValues {
     if (value === undefined || keys.length > 0) return asNamed;
     // A sequence that changes its length is no function of servers, although an argument may happen to be an index.
     if (heap.isSeq(value) && lengthOf(heap, initial[variable]) !== heap.len(value)) return asNamed;
-    // Only an empty collection can be both a wrong function and a right part of it.
-    if (this.whole.has(variable) && !this.partial.has(variable) && isCollection(log) && Object.keys(log).length === 0) return asNamed;
+    // Only null or an empty collection can be both a wrong function and a right part of it.
+    if (this.whole.has(variable) && !this.partial.has(variable) && typeof log === 'object' && Object.keys(log ?? {}).length === 0)
+      return asNamed;
     for (const owner of owners) {
       const part = partAt(heap, value, owner);
       if (part === undefined) continue;
