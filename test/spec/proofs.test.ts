@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { REMOVALS } from '../../scripts/proofs/removals.ts';
 import { proofs, runsOf, summaryIfExpected } from '../../scripts/proofs/runs.ts';
+import { expandedSwitches, SWITCHES } from '../../scripts/proofs/switches.ts';
 
 const runs = new Map([...proofs.keys()].map((proof) => [proof, runsOf(proof)]));
 const modules = new Map([...runs.values()].flatMap(([whole]) => Object.entries(whole?.modules ?? {})));
@@ -30,6 +31,27 @@ describe('the proofs', () => {
 
   it('asking to run a proof that does not exist gives an error that lists the existing proofs', () => {
     expect(() => runsOf('Paxos')).toThrow(/no proof Paxos\. .*Paxos_proofs/);
+  });
+});
+
+describe('the switches', () => {
+  it('no proof expands a switch, because it would then hold only for the default value', () => {
+    for (const proof of proofs.keys()) expect(expandedSwitches(proof, modules.get(proof) ?? ''), proof).toEqual([]);
+  });
+
+  it('every switch exists, and every definition of a proved specification that is only TRUE, FALSE or {} is a switch', () => {
+    const specifications = [...modules].flatMap(([name, text]) => (proofs.has(name) ? [] : [text])).join('\n');
+    for (const name of SWITCHES) expect(new RegExp(`^${name}(\\(.*\\))? ==`, 'm').test(specifications), name).toBe(true);
+    for (const [, name] of specifications.matchAll(/^([A-Za-z]+) ==\s+(TRUE|FALSE|\{\})/gm)) expect(SWITCHES).toContain(name);
+  });
+
+  it.each([
+    ['BY DEF Pipelining', ['Pipelining']],
+    ['USE DEFS Next, \\* why\n  L!Next, L!CheckQuorum', ['CheckQuorum']],
+    ['BY AutoUSE', SWITCHES],
+    ['BY DEF Next \\* DEF Pipelining\n<1>2. Owner(b) = i', []],
+  ])('a switch counts as expanded wherever tlapm may expand it (%j)', (proof, expected) => {
+    expect(expandedSwitches('M', `---- MODULE M ----\n${proof}\n====`)).toEqual(expected);
   });
 });
 
