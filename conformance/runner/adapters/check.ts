@@ -234,12 +234,11 @@ function reasonsOf({ graph, description, variants, merger, variables, uncompared
   return reasons.filter((reason) => reason !== undefined);
 }
 
-function notTriedBy({ graph, description, plan }: LiveModel): readonly string[] {
+function notTriedBy({ graph, description, plan, listsActions }: LiveModel): readonly string[] {
   const cut = `some races after ${plan.cutAt} or more steps, because their search has a budget of ${grouped(MAX_MOVES)} moves unless --max-states is set`;
   const own = graph.options.driver.notTried?.(description.hasRaces || description.races !== undefined) ?? [];
   // A list that repeats a guard of the specification hides that the code lacks the guard.
-  const isListed = description.listsActions ?? graph.roots[0]?.seen.actions !== undefined;
-  return [...(plan.cutAt === undefined ? [] : [cut]), ...own, ...(isListed ? ['calls that `actions` does not list'] : [])];
+  return [...(plan.cutAt === undefined ? [] : [cut]), ...own, ...(listsActions ? ['calls that `actions` does not list'] : [])];
 }
 
 function summarized(live: LiveModel, result: LockstepResult): LockstepResult {

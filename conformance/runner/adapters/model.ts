@@ -345,6 +345,11 @@ export class LiveModel implements Running<number, Edge> {
     return to;
   }
 
+  /** Whether the binding has `actions`. A state's own list does not show that, because the scheduler lists its moves there too. */
+  get listsActions(): boolean {
+    return this.description.listsActions ?? this.graph.roots[0]?.seen.actions !== undefined;
+  }
+
   move(s: number, edge: Edge): Move {
     if (this.last.state !== s) this.last = { state: s, moves: new Map() };
     const { moves } = this.last;

@@ -33,8 +33,8 @@ export function leftOutActions(program: Program, live: LiveModel): LeftOut | und
   return actions.length === 0 ? undefined : { actions, ignoredHelper };
 }
 
-function choosesNames({ graph, variables, reported }: LiveModel): boolean {
-  return graph.roots[0]?.seen.actions !== undefined || variables.hasNetwork || reported.steps;
+function choosesNames({ listsActions, variables }: LiveModel): boolean {
+  return listsActions || variables.hasNetwork;
 }
 
 function hasHiddenActions({ instances }: Program, { description }: LiveModel): boolean {
@@ -51,7 +51,9 @@ function untaken(program: Program, live: LiveModel, counts: (edge: Edge) => bool
   // Comparing the moves may add states, which the search has not expanded.
   for (const [s, { state }] of [...globals.entries()]) {
     if (!live.isVisited(s)) continue;
-    const moves = [...live.code.actions(s)].filter(counts).map((edge) => live.move(s, edge));
+    // Two overlapping calls may together have the effect of a third action.
+    const single = [...live.code.actions(s)].filter(({ calls = [] }) => calls.length <= 1);
+    const moves = single.filter(counts).map((edge) => live.move(s, edge));
     const reached = moves.flatMap(({ to, allowed }) => (to === undefined || allowed !== undefined ? [] : [compared(live.at(to).state)]));
     const successors = successorsOf(program, state).filter(({ instance }) => isHidden(program.instances[instance]));
     for (const [instance, own] of groupBy(successors, (successor) => successor.instance)) {
@@ -86,7 +88,8 @@ function actsOn({ graph }: LiveModel, name: string): boolean {
 
 /**
  * True if the uncalled actions are alternatives that the code may leave out, as Two is in `Step == One \/ Two`. That needs three things:
- * Next does not list them itself, the code acts on the helper's name, and it does the same for all of the callers' names.
+ * Next does not list them itself, the code acts on the helper's name, and it does the same for all of the callers' names. Code that reports
+ * its steps may leave out any action, so it needs only the last two.
  */
 export function isChoiceOfCode(program: Program, uncalled: readonly string[], byHelper: LiveModel, byCaller: LiveModel): boolean {
   const hidden = program.instances.filter(isHidden);
@@ -96,7 +99,8 @@ export function isChoiceOfCode(program: Program, uncalled: readonly string[], by
     new Set(
       edgesFrom(local)
         .filter(isCaller)
-        .map(({ to }) => outcome(to)),
+        .map(({ to, steps }) => JSON.stringify([outcome(to), steps])),
     ).size > 1;
-  return own.every(({ callers = [], name }) => callers.length > 1 && actsOn(byHelper, name)) && !byCaller.graph.expanded.some(tellsApart);
+  const isOptional = ({ callers = [] }: ActionInstance): boolean => callers.length > 1 || byHelper.reported.steps;
+  return own.every((one) => isOptional(one) && actsOn(byHelper, one.name)) && !byCaller.graph.expanded.some(tellsApart);
 }
