@@ -42,6 +42,8 @@ export class Lineage<S, C> {
   readonly machines: readonly Machine<S, C>[];
   /** The versions that may have other codecs than the version before, in ascending order. */
   readonly breaks: readonly number[];
+  /** Set once a state has come back changed from its codec, usually with defaults. */
+  isChangedByLoading = false;
   private readonly previews: WeakMap<Box<S>, Box<S>> = new WeakMap();
 
   /** @throws OptionError */

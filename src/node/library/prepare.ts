@@ -1,13 +1,13 @@
 import { assert } from '../../core/index.ts';
 import { type EmbeddedApplication, loadAll } from '../server/contract/application.ts';
-import type { Digest, Digester } from '../server/digests/digester.ts';
-import { cloneJson, firstDifference } from '../server/values/json.ts';
-import { runAll, type Steps } from '../server/world/steps.ts';
+import type { Digester } from '../server/digests/digester.ts';
+import { runAll } from '../server/world/steps.ts';
 import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
+import { digestWith } from './codec-digest.ts';
 import { digestOf, mix } from './digest.ts';
 import { InvalidValueError } from './errors.ts';
 import { Lineage } from './lineage.ts';
-import { type Box, type Codec, checkIgnoredWrites, executeBatch, type Machine, type Outcome, tooLong } from './machine.ts';
+import { type Box, checkIgnoredWrites, executeBatch, type Machine, type Outcome, tooLong } from './machine.ts';
 import { initialText, loaded, loaderOf, saved } from './saving.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
@@ -72,22 +72,6 @@ function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeIn
   };
 }
 
-/** A member that has loaded a snapshot has the defaults that `decode` adds, and other members lack them. So both forms get a hash. */
-function* digestWith<S>(codec: Codec<S>, state: S): Steps<Digest> {
-  const data = codec.encode(state);
-  const own = yield* digestOf(data, 'encoded');
-  try {
-    const copy = codec.decode(cloneJson(data));
-    yield;
-    const { digest, cost } = yield* digestOf(codec.encode(copy), 'encoded');
-    const onlyAdds = digest !== own.digest && firstDifference(state, copy, 'state') === undefined;
-    return { digest: own.digest, cost: own.cost + 2 * cost, ...(onlyAdds && { reloaded: digest }) };
-  } catch {
-    // A snapshot reports a `decode` that fails.
-    return own;
-  }
-}
-
 function digesterOf<S, C>(lineage: Lineage<S, C>, warn: Warn): Digester<Box<S>, readonly Outcome[]> {
   return {
     isOn: lineage.at(lineage.latest).digests !== false,
@@ -101,17 +85,20 @@ function digesterOf<S, C>(lineage: Lineage<S, C>, warn: Warn): Digester<Box<S>, 
       }
       return sum >>> 0;
     },
-    *state({ state, version, isLocal }) {
+    *state({ state, version, isLocal }, isFull) {
       if (isLocal) return { digest: 0, cost: 0 };
       const codec = lineage.at(version).codec?.state;
       if (codec === undefined) return yield* digestOf(state, 'frozen');
       try {
-        return yield* digestWith(codec, state);
+        const digest = yield* digestWith(codec, state, isFull || lineage.isChangedByLoading);
+        lineage.isChangedByLoading ||= digest.reloaded !== undefined;
+        return digest;
       } catch {
         // A snapshot reports a codec that fails. Without a digest, the corrected codec raises no alarm.
         return undefined;
       }
     },
+    isChangedByLoading: () => lineage.isChangedByLoading,
     isImmutable: ({ version }) => lineage.at(version).codec?.state === undefined,
     warn: (reason) => warn('digests-differ', reason),
   };

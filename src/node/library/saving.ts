@@ -5,6 +5,7 @@ import type { Loader } from '../server/contract/application.ts';
 import { frozenCopy } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { withFields } from '../server/world/fields.ts';
+import { weightOf } from './codec-digest.ts';
 import { InvalidValueError } from './errors.ts';
 import type { Lineage } from './lineage.ts';
 import { type Box, type Codec, decoded, encoded } from './machine.ts';
@@ -50,19 +51,27 @@ function captured<S>(state: S, codec: Codec<S>): readonly unknown[] {
  * Saves a state that has a codec, as it is when the first piece is taken. The last step tries `decode`, so that the two pauses do not add up.
  * @throws Error if the state could not be loaded again. The log is still complete at that point.
  */
-function* savedWith<S>(state: S, codec: Codec<S>): Generator<unknown, undefined> {
+function* savedWith<S, C>(state: S, codec: Codec<S>, lineage: Lineage<S, C>): Generator<unknown, undefined> {
   const joiner = new Joiner(false);
   for (const piece of captured(state, codec)) {
     joiner.add(piece);
     yield piece;
   }
-  codec.decode(joiner.finish());
+  const data = joiner.finish();
+  // `decode` may change its argument.
+  const weight = weightOf(data);
+  const copy = codec.decode(data);
+  try {
+    lineage.isChangedByLoading ||= weightOf(codec.encode(copy)) !== weight;
+  } catch {
+    lineage.isChangedByLoading = true;
+  }
 }
 
 /** Saves the state as it is when the first piece is taken. */
 export function* saved<S, C>({ state, version = 1, floor }: Box<S>, lineage: Lineage<S, C>): Generator<unknown, undefined> {
   const codec = lineage.at(version).codec?.state;
-  const pieces = codec === undefined ? split(state, 'state') : savedWith(state, codec);
+  const pieces = codec === undefined ? split(state, 'state') : savedWith(state, codec, lineage);
   const first = pieces.next().value;
   if (version > 1) yield { version, ...(floor !== undefined && { floor }) };
   yield first;

@@ -5,6 +5,8 @@ export interface Digest {
   readonly digest: number;
   /** The hash that the state would have after it is saved and loaded, if that is different but equally right. */
   readonly reloaded?: number;
+  /** A quick digest omits the costly `reloaded`. So it can show that two servers agree, but only full digests show that they differ. */
+  readonly isQuick?: boolean;
   readonly cost: number;
 }
 
@@ -14,8 +16,10 @@ export interface Digester<V, R> {
   readonly isOn: boolean;
   /** @param value the state after the operation */
   outcome(response: R, value: V): Steps<number>;
-  /** Gives `undefined` if the state cannot be read. */
-  state(value: V): Steps<Digest | undefined>;
+  /** Gives `undefined` if the state cannot be read. @param isFull forbids a quick digest */
+  state(value: V, isFull: boolean): Steps<Digest | undefined>;
+  /** Whether a snapshot of this run may load as a different state. It must be known by the time that snapshot is saved. */
+  isChangedByLoading?(): boolean;
   /** Whether later commands leave this value unchanged. */
   isImmutable(value: V): boolean;
   /** Reports that another server differs. */

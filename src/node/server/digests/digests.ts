@@ -1,7 +1,7 @@
 import type { Steps } from '../world/steps.ts';
 import type { Change } from '../world/world.ts';
 import type { Disputes } from './disputes.ts';
-import type { Journal } from './journal.ts';
+import { type Journal, RECHECK } from './journal.ts';
 
 interface Machine<V> {
   commands(): number;
@@ -31,6 +31,12 @@ export class Digests<V, R> {
   /** Whether the state may be wrong. A snapshot of it must not replace the log then. */
   get isInDoubt(): boolean {
     return this.disputes.isOpen || this.journal.isReplaying(this.machine.commands());
+  }
+
+  /** Whether an idle log must grow, because each position has only one digest, and a doubt needs another. */
+  get needsEntry(): boolean {
+    const { doubt } = this.journal;
+    return doubt !== undefined && this.machine.commands() < RECHECK * (Math.floor(doubt / RECHECK) + 1);
   }
 
   /** Asks for a last digest before a planned stop. Returns true once it is on the disk. */

@@ -47,7 +47,7 @@ export class Disputes<V, R> {
 
   /** Whether this server's state may be wrong. */
   get isOpen(): boolean {
-    return this.defeat !== undefined || this.opponents().length > 0;
+    return this.defeat !== undefined || this.opponents().length > 0 || this.p.journal.doubt !== undefined;
   }
 
   /** Whether clients should wait for a decision. The wait is limited, because a slow witness must not block a healthy server. */
@@ -71,7 +71,7 @@ export class Disputes<V, R> {
     this.witnesses.set(from, witness);
     this.present.add(witness);
     if (statement !== undefined) {
-      witness.hear(statement);
+      witness.hear(statement, envelope.kind === 'refusal' && envelope.knowsQuick === true);
       this.p.journal.wanted = [...this.witnesses.values()].map((one) => one.statement?.state.samples.at(-1)?.[0] ?? 0);
       this.judge();
     }
@@ -99,6 +99,14 @@ export class Disputes<V, R> {
       for (const other of this.witnesses.values()) this.tell(other, true);
     }
     for (const opponent of this.opponents()) if (opponent.difference !== undefined) this.decide(opponent, opponent.difference);
+    this.askForFullDigests();
+  }
+
+  private askForFullDigests(): void {
+    const running = [...this.witnesses.values()].filter((one) => this.isUp(one));
+    const doubts = running.flatMap(({ doubt }) => doubt ?? []);
+    this.p.journal.isFull = running.some(({ needsFull, knowsQuick }) => needsFull || !knowsQuick);
+    this.p.journal.doubt = doubts.length === 0 ? undefined : Math.max(...doubts);
   }
 
   private voting(): readonly Witness[] {
@@ -140,14 +148,14 @@ export class Disputes<V, R> {
     this.p.journal.discard();
   }
 
-  private tell({ name, statement, compared }: Witness, wantsAnswer: boolean): void {
+  private tell({ name, statement, compared, knowsQuick }: Witness, wantsAnswer: boolean): void {
     const { journal, since, send } = this.p;
     if (!journal.isOn) return;
     const part = (kind: Kind): Statement[Kind] => ({
-      samples: statement === undefined ? [] : journal.tracks[kind].after(statement[kind].compared, MAX_SAMPLES),
+      samples: statement === undefined ? [] : journal.tracks[kind].after(statement[kind].compared, MAX_SAMPLES, knowsQuick),
       compared: compared[kind],
     });
     const digests: Statement = { outcome: part('outcome'), state: part('state'), since, support: this.support, wantsAnswer };
-    send(name, { kind: 'refusal', group: NO_GROUP, client: '', digests });
+    send(name, { kind: 'refusal', group: NO_GROUP, client: '', digests, knowsQuick: true });
   }
 }

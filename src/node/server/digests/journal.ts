@@ -16,15 +16,26 @@ const ALLOWANCE = { entry: 200, millisecond: 50, saved: 1_000_000 } as const;
 const FIRST_STEPS = 20;
 /** The digests of this many positions before the snapshot's base are kept, for servers that are behind. */
 const HISTORY = 1024;
+/** The first digest that can settle a doubt is due within this many positions. */
+export const RECHECK = 8;
 
 export function describe(kind: Kind, position: number): string {
   return kind === 'outcome' ? `another outcome for a command in batch ${position}` : `another state by the end of batch ${position}`;
+}
+
+/** Rounds the interval up to a power of two, so that servers share some positions even if their intervals differ. */
+function isRound(position: number, interval: number): boolean {
+  return position % 2 ** Math.ceil(Math.log2(interval)) === 0;
 }
 
 export class Journal<V, R> {
   readonly tracks: Readonly<Record<Kind, Track>>;
   /** The positions at which other servers took their latest digests of the state. */
   wanted: readonly number[] = [];
+  /** Whether another server needs full digests. */
+  isFull = false;
+  /** The latest `Witness.doubt`. */
+  doubt: number | undefined;
   isOn = true;
   private readonly digester: Digester<V, R>;
   private readonly world: Pick<World, 'now'>;
@@ -74,8 +85,14 @@ export class Journal<V, R> {
     for (const kind of KINDS) this.tracks[kind].dropBefore(Number.POSITIVE_INFINITY);
   }
 
+  /** A restart must reproduce each stored quick digest. So call this before a write stores a snapshot that may load as a different state. */
+  dropQuick(): void {
+    if (this.tracks.state.dropQuick()) this.taken = 0;
+  }
+
   /** Returns the changes since the last call. @param base see `Snapshots.base` */
   changes(base: number): readonly Change[] {
+    if (this.digester.isChangedByLoading?.() === true) this.dropQuick();
     for (const kind of KINDS) this.tracks[kind].dropBefore(base - HISTORY);
     return KINDS.flatMap((kind) => this.tracks[kind].changes());
   }
@@ -84,12 +101,13 @@ export class Journal<V, R> {
     const { state } = this.tracks;
     if (position === state.last) return true;
     if (position < state.last && state.at(position) === undefined) return false;
+    // The intervals double, because the other server may notice the doubt later.
+    if (this.doubt !== undefined && isRound(position, Math.max(RECHECK, position - this.doubt))) return true;
     return this.isRegular(position) || (!this.hasWork && this.credit() >= (this.wanted.includes(position) ? 0 : this.cost));
   }
 
-  /** The interval is a power of two, so servers share some positions even if their costs differ. */
   private isRegular(position: number): boolean {
-    return position % 2 ** Math.ceil(Math.log2(Math.max(1, this.cost / ALLOWANCE.entry))) === 0;
+    return isRound(position, Math.max(1, this.cost / ALLOWANCE.entry));
   }
 
   private credit(): number {
@@ -112,10 +130,13 @@ export class Journal<V, R> {
   }
 
   private *digestState(position: number, value: V): Steps {
-    const { digest, reloaded, cost = this.cost } = (yield* this.digester.state(value)) ?? {};
+    const [, stored] = this.tracks.state.at(position) ?? [];
+    let found = yield* this.digester.state(value, this.isFull);
+    if (found?.isQuick === true && stored !== undefined && stored !== found.digest) found = yield* this.digester.state(value, true);
+    const { digest, reloaded, isQuick, cost = this.cost } = found ?? {};
     if (!this.isRegular(position)) this.saved = { amount: this.credit() - cost, at: this.world.now() };
     this.cost = cost;
-    if (digest !== undefined) this.record('state', sampleOf(position, digest, reloaded));
+    if (digest !== undefined) this.record('state', sampleOf(position, digest, reloaded, isQuick));
   }
 
   private record(kind: Kind, sample: Sample): void {

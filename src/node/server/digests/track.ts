@@ -3,14 +3,22 @@ import { parsed, type Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 
 /** A digest, and the number of client entries that were applied when it was taken. That position means the same on every server. */
-export type Sample = readonly [position: number, digest: number, reloaded?: number];
+export type Sample = readonly [position: number, digest: number, reloaded?: number, quick?: typeof QUICK];
+
+const QUICK = 1;
+
+/** See `Digest.isQuick`. */
+export function isQuick(sample: Sample): boolean {
+  return sample[3] === QUICK;
+}
 
 /** Whether two samples of one position agree. See `Digest.reloaded`, which release 0.2.1 ignores. */
 export function agree([, a, reloadedA = a]: Sample, [, b, reloadedB = b]: Sample): boolean {
   return a === b || reloadedA === reloadedB;
 }
 
-export function sampleOf(position: number, digest: number, reloaded: number | undefined): Sample {
+export function sampleOf(position: number, digest: number, reloaded: number | undefined, quick = false): Sample {
+  if (quick) return [position, digest, digest, QUICK];
   return reloaded === undefined ? [position, digest] : [position, digest, reloaded];
 }
 
@@ -19,8 +27,8 @@ export const KINDS = ['outcome', 'state'] as const;
 export type Kind = (typeof KINDS)[number];
 
 export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample | undefined => {
-  const [position, digest, reloaded] = read.list(read.index)(x) ?? [];
-  return position === undefined || digest === undefined ? undefined : sampleOf(position, digest, reloaded);
+  const [position, digest, reloaded, quick] = read.list(read.index)(x) ?? [];
+  return position === undefined || digest === undefined ? undefined : sampleOf(position, digest, reloaded, quick === QUICK);
 });
 
 /** The index of the first record with digests. Earlier releases ignore these records. */
@@ -35,7 +43,8 @@ export function isDigestRecord({ group, part, index }: Key): boolean {
 /** A server's digests of one kind, in the order of their positions, and their records on the disk. */
 export class Track {
   private readonly offset: number;
-  private readonly samples: Sample[];
+  private samples: Sample[];
+  private mayHaveQuick = true;
   private readonly changedPages: Set<number> = new Set();
 
   /** @throws Error if a record is damaged */
@@ -58,18 +67,31 @@ export class Track {
     return sample?.[0] === position ? sample : undefined;
   }
 
-  after(position: number, limit: number): readonly Sample[] {
+  after(position: number, limit: number, withQuick: boolean): readonly Sample[] {
     const first = this.countBefore(position + 1);
-    return this.samples.slice(first, first + limit);
+    if (withQuick) return this.samples.slice(first, first + limit);
+    const full = this.samples.slice(first).filter((sample) => !isQuick(sample));
+    return full.slice(0, limit);
   }
 
   append(sample: Sample): void {
     this.samples.push(sample);
+    this.mayHaveQuick ||= isQuick(sample);
     this.touch([sample]);
   }
 
   dropBefore(position: number): void {
     this.touch(this.samples.splice(0, this.countBefore(position)));
+  }
+
+  /** Returns whether there were any quick digests. */
+  dropQuick(): boolean {
+    if (!this.mayHaveQuick) return false;
+    this.mayHaveQuick = false;
+    const dropped = this.samples.filter(isQuick);
+    this.samples = this.samples.filter((sample) => !isQuick(sample));
+    this.touch(dropped);
+    return dropped.length > 0;
   }
 
   /** Returns the changes since the last call. */

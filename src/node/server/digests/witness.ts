@@ -1,5 +1,5 @@
 import { read } from '../../../core/index.ts';
-import { agree, KINDS, type Kind, readSamples, type Sample, type Track } from './track.ts';
+import { agree, isQuick, KINDS, type Kind, readSamples, type Sample, type Track } from './track.ts';
 
 /** The digests of one kind in a statement. */
 interface Part {
@@ -43,6 +43,12 @@ export class Witness {
   silence = 0;
   age = 0;
   difference: Difference | undefined;
+  /** Releases up to 0.3.0 would mistake a quick digest for a full one. */
+  knowsQuick = false;
+  /** Set once a quick digest has differed. */
+  needsFull = false;
+  /** The latest position at which a quick digest differed, until later digests agree or full digests differ. */
+  doubt: number | undefined;
   /** Set once this server has won the dispute. */
   lostBy: 'majority' | 'tie' | undefined;
   readonly compared: Record<Kind, number> = { outcome: 0, state: 0 };
@@ -54,7 +60,8 @@ export class Witness {
     [this.name, this.run] = [name, run];
   }
 
-  hear(statement: Statement): void {
+  hear(statement: Statement, knowsQuick: boolean): void {
+    this.knowsQuick = knowsQuick;
     this.statement = statement;
     this.silence = 0;
     this.next = { outcome: 0, state: 0 };
@@ -64,6 +71,7 @@ export class Witness {
   compare(tracks: Readonly<Record<Kind, Track>>): Difference | undefined {
     const isNew = this.difference === undefined;
     for (const kind of KINDS) this.compareKind(kind, tracks[kind]);
+    if (this.difference !== undefined || this.agreed.state >= (this.doubt ?? 0)) this.doubt = undefined;
     return isNew ? this.difference : undefined;
   }
 
@@ -80,7 +88,10 @@ export class Witness {
       this.compared[kind] = Math.max(this.compared[kind], position);
       if (own === undefined) continue;
       if (agree(own, sample)) this.agreed[kind] = Math.max(this.agreed[kind], position);
-      else this.difference ??= { kind, position };
+      else if (isQuick(own) || isQuick(sample)) {
+        this.needsFull = true;
+        this.doubt = Math.max(this.doubt ?? 0, position);
+      } else this.difference ??= { kind, position };
     }
   }
 }

@@ -94,9 +94,19 @@ export class Group<V, O, R> {
     this.clock = new LogClock(world);
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
     this.digests = p.journal && this.digestsOf(p.journal);
-    const touchLog = (): void => this.relay(registerRequest(`${settings.gateway.client}.snapshots`), () => {});
     const isConfirmed = (position: number): boolean => this.digests?.disputes.isConfirmed(position) !== false;
-    this.snapshots = new Snapshots(p, { loop: this.loop, isBusy: () => this.isBusy, isConfirmed, loaded: () => this.show(), touchLog });
+    this.snapshots = new Snapshots(p, {
+      loop: this.loop,
+      isBusy: () => this.isBusy,
+      isConfirmed,
+      received: () => p.journal?.dropQuick(),
+      loaded: () => this.show(),
+      touchLog: () => this.touchLog(),
+    });
+  }
+
+  private touchLog(): void {
+    this.relay(registerRequest(`${this.p.settings.gateway.client}.snapshots`), () => {});
   }
 
   private digestsOf(journal: Journal<V, R>): Digests<V, R> {
@@ -211,6 +221,7 @@ export class Group<V, O, R> {
     this.isTicked = true;
     this.snapshots.tick();
     this.digests?.tick(beat);
+    if (this.digests?.needsEntry === true) this.touchLog();
     this.loop.tick(beat, period);
     this.p.wake();
   }

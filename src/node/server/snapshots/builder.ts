@@ -77,9 +77,9 @@ export class Builder {
     for (const writer of [this.flush, this.rebuild?.writer]) writer?.hurry(PACE * applied.value.length);
   }
 
-  /** Continues from a snapshot that was just loaded. A rebuild goes on if the snapshot's commands cover all that follows it. */
-  adopt({ base, commands, tail }: Manifest): void {
-    if (this.rebuild !== undefined && this.rebuild.count <= base.count) this.cancelRebuild();
+  /** Continues from a snapshot that was just loaded. A rebuild goes on if the state was kept, and the snapshot's commands cover all that follows it. */
+  adopt({ base, commands, tail }: Manifest, isStateKept: boolean): void {
+    if (this.rebuild !== undefined && (!isStateKept || this.rebuild.count <= base.count)) this.cancelRebuild();
     this.reset(base, commands, tail);
     // The server is not quiet, because it has to catch up with the log.
     this.flushedAt = this.p.world.now();

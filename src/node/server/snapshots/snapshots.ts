@@ -49,6 +49,8 @@ interface Owner {
   isBusy(): boolean;
   /** See `Disputes.isConfirmed`. */
   isConfirmed(position: number): boolean;
+  /** The snapshot of another server will replace the state machine. Called in every turn until then. */
+  received(): void;
   /** The state machine was replaced. */
   loaded(): void;
   /** Gets some entry appended to the log. */
@@ -84,6 +86,8 @@ export class Snapshots<V, O, R> {
   /** The end of the log at the start, or during the last transfer. The chunks that either left behind are of no use once a later entry is committed. */
   private leftAt: number;
   private readonly isStarted: boolean = false;
+  /** The index of the snapshot that was on the disk at the start. */
+  private readonly firstIndex: number | undefined;
   private readonly withheld: Set<string> = new Set();
 
   /** Loads the snapshot, or starts to load it in the background. @throws Error if it is damaged */
@@ -91,6 +95,7 @@ export class Snapshots<V, O, R> {
     [this.p, this.owner] = [p, owner];
     this.texts = new SnapshotTexts(p.app);
     this.disk = p.world.chunks && p.replica.snapshotPath && this.open(p.world.chunks);
+    this.firstIndex = p.replica.machineAt()?.index;
     this.follow();
     // Unused chunks stay for now, because they may belong to a transfer that will resume.
     this.hasGarbage = false;
@@ -289,7 +294,9 @@ export class Snapshots<V, O, R> {
   private install(): void {
     const { machine, app, world, guard, wake } = this.p;
     const { at, manifest } = this.held;
-    if (at === undefined || at.index <= machine.applied() || this.isLoading || this.owner.isBusy()) return;
+    if (at === undefined || at.index <= machine.applied()) return;
+    if (at.index !== this.firstIndex) this.owner.received();
+    if (this.isLoading || this.owner.isBusy()) return;
     if (manifest !== undefined && this.disk !== undefined) return this.load(this.disk, manifest);
     const parts = app.executeInSteps && partsOf(at.machine);
     if (parts === undefined || this.disk === undefined) {
@@ -315,14 +322,16 @@ export class Snapshots<V, O, R> {
   }
 
   private load({ chunks, builder }: OnDisk, manifest: Manifest): void {
-    const { world, guard, machine, wake } = this.p;
+    const { app, world, guard, machine, wake } = this.p;
+    // A codec may give the base other defaults than this state has, and a restart must reproduce the quick digests.
+    const needsBase = manifest.base.count > 0 && app.digester?.isOn === true && !app.digester.isImmutable(machine.value());
     // A state that is newer than the base needs only the commands that it lacks.
-    const known = machine.commands() >= manifest.base.count ? machine.commands() : undefined;
+    const known = !needsBase && machine.commands() >= manifest.base.count ? machine.commands() : undefined;
     const isStart = !this.isStarted;
     this.loading = { manifest };
     this.texts = undefined;
     load({ chunks, world, guard }, manifest, known, machine.restorer(known !== undefined), () => {
-      builder.adopt(manifest);
+      builder.adopt(manifest, known !== undefined);
       this.loading = undefined;
       this.hasGarbage ||= !isStart;
       this.install();

@@ -68,6 +68,8 @@ export interface RefusalEnvelope {
   readonly greeting?: unknown;
   /** The sender's digests (../digests/witness.ts). The envelope's group is `NO_GROUP`. */
   readonly digests?: unknown;
+  /** See `Witness.knowsQuick`. It is outside `digests`, where earlier releases accept no new field. */
+  readonly knowsQuick?: unknown;
   /** See `Census`. */
   readonly census?: unknown;
 }
