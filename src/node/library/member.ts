@@ -5,7 +5,6 @@ import { membersOf } from '../../replica/elections.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { OptionError } from '../server/contract/options.ts';
 import type { LockstepServer } from '../server/create-server.ts';
-import { replaceBackup } from '../server/disk/backup-file.ts';
 import { type Directory, isAddress } from '../server/membership/directory.ts';
 import type { Goal } from '../server/membership/membership.ts';
 import { leaderless } from '../server/turns.ts';
@@ -13,11 +12,12 @@ import type { Cancel } from '../server/world/world.ts';
 import type { Batch } from './batch.ts';
 import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
 import { AbortError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
+import { Export } from './export.ts';
 import { type Box, type Outcome, resultOf } from './machine.ts';
 import type { Prepared } from './prepare.ts';
 import { saved } from './saving.ts';
 import { Sender } from './sender.ts';
-import { writeSnapshotFile } from './snapshot-file.ts';
+import { snapshotLines } from './snapshot-file.ts';
 
 /** The promise-based API of one cluster member, on top of the callback-based server. */
 
@@ -174,8 +174,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private readonly events = new EventEmitter();
   /** For each pending call, a function that fails it. */
   private readonly open: Set<(error: (mayHaveApplied: boolean) => Error) => void> = new Set();
-  /** The number of exports under way. */
-  private exports = 0;
+  private readonly exports: Set<Export> = new Set();
   /** Reads that arrive during a confirmation round wait here, and are confirmed together in the next round. */
   private readers: Set<(box: Box<S>) => void> = new Set();
   private reading: Set<(box: Box<S>) => void> | undefined;
@@ -274,12 +273,14 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     if (typeof path !== 'string' || path === '') throw new OptionError('exportSnapshot takes the path of a file');
     const { cluster = '', keepExport } = this.host;
     if (keepExport !== undefined) return this.look(options, (box) => keepExport(path, saved(box, this.lineage)));
-    this.exports += 1;
-    try {
-      await replaceBackup(path, (draft) => this.look(options, (box) => writeSnapshotFile(draft, cluster, saved(box, this.lineage))));
-    } finally {
-      this.exports -= 1;
-    }
+    const pending = new Export(path, () =>
+      this.look(options, (box) => {
+        const origin = { cluster, time: this.host.server.firstGroup.machine.time() };
+        return { origin, lines: snapshotLines(origin, saved(box, this.lineage)) };
+      }),
+    );
+    this.exports.add(pending);
+    await pending.run().finally(() => this.exports.delete(pending));
   }
 
   /** A linearizable read. `use` runs before any further command changes the state. */
@@ -330,10 +331,11 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
 
   stop(): Promise<void> {
     const message = `${this.name} was stopped`;
+    for (const pending of this.exports) pending.readBeforeStop();
     this.ended ??= { message };
     this.stopping ??= this.host.stop(
       () => this.halt(this.host.server.control.disk.explain(message)),
-      () => this.open.size === 0 && this.exports === 0 && this.host.server.firstGroup.digests?.finish() !== false,
+      () => this.open.size === 0 && this.exports.size === 0 && this.host.server.firstGroup.digests?.finish() !== false,
     );
     return this.stopping;
   }

@@ -16,7 +16,7 @@ const MAX_INITIAL = 2 ** 24;
 /** How many commands `checkIgnoredWrites` checks at most. */
 const MAX_RECHECKS = 10;
 
-type App<S> = Required<Omit<EmbeddedApplication<Box<S>, Batch, readonly Outcome[]>, 'isEarly' | 'saveToFiles' | 'size'>>;
+type App<S> = Required<Omit<EmbeddedApplication<Box<S>, Batch, readonly Outcome[]>, 'isEarly' | 'saveToFiles' | 'size' | 'initialTime'>>;
 
 /** Logs a warning. */
 export type Warn = (event: string, reason: string) => void;

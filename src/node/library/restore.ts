@@ -1,7 +1,8 @@
-import { existsSync, statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { asGiven } from '../../core/assert.ts';
 import { UnreadableError } from '../server/contract/application.ts';
 import { OptionError } from '../server/contract/options.ts';
+import { inBackupFolder } from '../server/disk/backup-folders.ts';
 import { checkRestorable } from '../server/disk/data-folder.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import { type Salvaged, salvage } from '../server/recovery/salvage.ts';
@@ -20,9 +21,11 @@ export function salvaging<S, C>({ app, withInitial }: Prepared<S, C>): Prepared<
 }
 
 async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise<Salvaged<Box<S>>> {
-  if (!existsSync(path)) throw new StoreError(`${path} does not exist: give a file from exportSnapshot, or the data folder of a member`);
+  const found = await inBackupFolder(path, () => stat(path)).catch(() => undefined);
+  if (found === undefined) throw new StoreError(`${path} does not exist: give a file from exportSnapshot, or the data folder of a member`);
   try {
-    return await (statSync(path).isDirectory() ? salvage(path, salvaging(prepared)) : readSnapshotFile(path, prepared.app.loader()));
+    if (found.isDirectory()) return await salvage(path, salvaging(prepared));
+    return await inBackupFolder(path, () => readSnapshotFile(path, prepared.app.loader()));
   } catch (error) {
     throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${path}: ${error.message}`) : error;
   }
@@ -45,11 +48,11 @@ export async function restore<S, C, R = unknown, F extends Apply<S, C> = Apply<S
     throw new OptionError(`members must list only ${name}: add the others with addMember afterwards`);
   checkRestorable(data);
   const prepared = prepare(asGiven<Machine<S, C>>(options), warnerOf(given));
-  const { cluster, value } = await readSource(source, prepared);
+  const { cluster, value, time } = await readSource(source, prepared);
   if (value.isLocal) throw new StoreError(`${source} contains no command: restore from another member`);
   if (options.cluster === undefined || options.cluster === cluster)
     throw new OptionError(`set cluster to a new name, not ${JSON.stringify(cluster)}, so that the old members cannot connect`);
-  const app = { ...prepared.app, machine: { ...prepared.app.machine, init: value } };
+  const app = { ...prepared.app, machine: { ...prepared.app.machine, init: value }, initialTime: time };
   const { member, finishRestore } = await startMember<S, C, ResultOf<F>>(options, given, { ...prepared, app }, true);
   // Until the member is returned, a failure must reject this call instead of ending the process.
   const removeListener = member.on('error', () => {});

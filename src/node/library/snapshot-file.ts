@@ -5,7 +5,6 @@ import { finished } from 'node:stream/promises';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
 import type { Loader } from '../server/contract/application.ts';
-import { fillFile } from '../server/disk/files.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import type { Salvaged } from '../server/recovery/salvage.ts';
 
@@ -14,8 +13,11 @@ import type { Salvaged } from '../server/recovery/salvage.ts';
 const FORMAT = 'lockstep-snapshot';
 const VERSION = 1;
 
-/** Fills a draft of `replaceBackup`. The first piece is taken before this function returns, which fixes the state that is saved. */
-export async function writeSnapshotFile(draft: string, cluster: string, pieces: Iterable<unknown>): Promise<void> {
+/** The source of an exported state. Releases up to 0.3.0 neither write nor read its `time`. */
+export type Origin = Omit<Salvaged<unknown>, 'value'>;
+
+/** Returns the lines of a file. The first piece is taken before this function returns, which fixes the state that is saved. */
+export function snapshotLines({ cluster, time }: Origin, pieces: Iterable<unknown>): Iterable<Buffer> {
   const source = pieces[Symbol.iterator]();
   const first = source.next();
   const hash = createHash('sha256');
@@ -25,39 +27,50 @@ export async function writeSnapshotFile(draft: string, cluster: string, pieces: 
     return bytes;
   };
   function* lines(): Generator<Buffer> {
-    yield line({ format: FORMAT, version: VERSION, cluster });
+    yield line({ format: FORMAT, version: VERSION, cluster, time });
     for (let piece = first; piece.done !== true; piece = source.next()) yield line(piece.value);
     yield line({ sha256: hash.copy().digest('hex') });
   }
-  await fillFile(draft, 'r+', lines());
+  return lines();
 }
 
-function clusterIn(head: unknown, path: string): string {
+function originIn(head: unknown, path: string): Origin {
   const cluster = read.text(read.peek(head, 'cluster'));
   if (read.peek(head, 'format') !== FORMAT || cluster === undefined) throw new StoreError(`${path} is not a file from exportSnapshot`);
   if (read.peek(head, 'version') !== VERSION) throw new StoreError(`${path} was written by a newer version of lockstep`);
-  return cluster;
+  return { cluster, time: read.index(read.peek(head, 'time')) ?? 0 };
+}
+
+async function* linesIn(path: string): AsyncGenerator<string> {
+  const input = createReadStream(path);
+  try {
+    yield* createInterface({ input });
+  } finally {
+    await finished(input.destroy()).catch(() => {});
+  }
+}
+
+/** Reads only the header. @throws StoreError if it is invalid */
+export async function readOrigin(path: string): Promise<Origin | undefined> {
+  for await (const line of linesIn(path)) return originIn(parsed(line), path);
+  return undefined;
 }
 
 /** @throws StoreError unless the file is complete and unchanged */
 export async function readSnapshotFile<V>(path: string, loader: Loader<V>): Promise<Salvaged<V>> {
   const damaged = new StoreError(`${path} is truncated or damaged: restore another copy`);
-  const [hash, input] = [createHash('sha256'), createReadStream(path)];
-  let cluster: string | undefined;
+  const hash = createHash('sha256');
+  let origin: Origin | undefined;
   let isWhole = false;
-  try {
-    for await (const line of createInterface({ input })) {
-      const data = parsed(line);
-      const checksum = read.text(read.peek(data, 'sha256'));
-      if (cluster === undefined) cluster = clusterIn(data, path);
-      else if (!isWhole && checksum !== undefined && checksum === hash.copy().digest('hex')) isWhole = true;
-      else if (isWhole || !loader.add(data)) throw damaged;
-      hash.update(`${line}\n`);
-    }
-  } finally {
-    await finished(input.destroy()).catch(() => {});
+  for await (const line of linesIn(path)) {
+    const data = parsed(line);
+    const checksum = read.text(read.peek(data, 'sha256'));
+    if (origin === undefined) origin = originIn(data, path);
+    else if (!isWhole && checksum !== undefined && checksum === hash.copy().digest('hex')) isWhole = true;
+    else if (isWhole || !loader.add(data)) throw damaged;
+    hash.update(`${line}\n`);
   }
   const value = isWhole ? loader.finish() : undefined;
-  if (cluster === undefined || value === undefined) throw damaged;
-  return { cluster, value };
+  if (origin === undefined || value === undefined) throw damaged;
+  return { ...origin, value };
 }

@@ -39,12 +39,13 @@ const POLL_MS = 10;
 const CLOSING_MS = { normal: 10_000, stalled: 1000 } as const;
 
 /** Stops waiting if the disk does not answer. The lock is held until the writes have ended, because a late write would damage the next server's log. */
-async function closeFolder(store: DataFolder, isStalled: boolean, emit: Emit): Promise<void> {
+async function closeFolder(store: DataFolder, trace: TraceFile | undefined, isStalled: boolean, emit: Emit): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<'late'>((resolve) => {
     timer = setTimeout(resolve, CLOSING_MS[isStalled ? 'stalled' : 'normal'], 'late');
   });
-  if ((await Promise.race([store.close(), late]).finally(() => clearTimeout(timer))) === 'late')
+  const closed = trace === undefined ? store.close() : trace.close().then(() => store.close());
+  if ((await Promise.race([closed, late]).finally(() => clearTimeout(timer))) === 'late')
     emit({
       level: 'error',
       event: 'disk-stalled',
@@ -65,7 +66,7 @@ function create<V, O, R>(
     const config = configFor(runnable, settings);
     const groups = settings.boundaries.length + 1;
     const tracer = trace && createTracer({ self: settings.self, groups, traced, config, act: runnable.act, write: trace.write });
-    return createEmbedded(settings, runnable, app, world, tracer);
+    return createEmbedded(settings, runnable, app, { ...world, ...(trace && { afterTrace: trace.afterWrites }) }, tracer);
   });
 }
 
@@ -224,7 +225,8 @@ export async function startEmbedded<V, O, R>(
     const owner = { name: options.self, ...agreement(options, firstMembers), isComplete: isLibraryMember, isRestoring };
     const store = await openDataFolder(options.data, owner, warn);
     let server: LockstepServer<V, O, R> | undefined;
-    closers.push(() => closeFolder(store, server?.control.disk.isStalled === true, emit));
+    let trace: TraceFile | undefined;
+    closers.push(() => closeFolder(store, trace, server?.control.disk.isStalled === true, emit));
     // A member shares its thread with the user's program, which must go on if the disk stalls.
     if (isLibraryMember) store.disk.neverBlock();
     const { agreed } = store.identity;
@@ -237,8 +239,7 @@ export async function startEmbedded<V, O, R>(
     await connections.join(options, store, emit);
 
     const traceEnded = (error: unknown): void => warn(`the trace log ends here: ${error}`, 'trace-ended');
-    const trace = options.trace === undefined ? undefined : openTraceFile(options.trace, traceEnded);
-    if (trace !== undefined) closers.push(() => trace.close());
+    trace = options.trace === undefined ? undefined : await openTraceFile(options.trace, traceEnded);
     const listed = settingsFor(options, agreed, `${options.self}.${randomUUID()}`);
     const servers = [...new Set([...listed.servers, ...listed.members])].toSorted();
     const settings = isLibraryMember ? { ...listed, servers, acceptsUnlisted: true, followerReads: true } : listed;

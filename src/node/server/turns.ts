@@ -123,6 +123,17 @@ export class Turns<V, O, R> {
     changes.push(...(this.server.versions?.changes() ?? []));
     changes.push(...this.server.rollbacks.changes(changes.length > 0));
     this.flushTrace();
+    const { world, control } = this.server;
+    if (world.afterTrace === undefined) return this.write(changes);
+    // The turn must have no effect before it is in the trace log. Otherwise a kill would leave a gap there.
+    this.phase = 'writing';
+    world.afterTrace(() => {
+      control.disk.responded();
+      if (this.state !== 'stopped') this.guard(() => this.write(changes));
+    });
+  }
+
+  private write(changes: readonly Change[]): void {
     if (changes.length === 0) return this.release();
     this.phase = 'writing';
     this.counts.writes += 1;

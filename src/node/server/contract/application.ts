@@ -45,6 +45,8 @@ export interface Application<V, O, R> {
 export interface EmbeddedApplication<V, O, R> extends Application<V, O, R> {
   /** Replaces `machine.execute`, so that a long operation does not block the server. */
   executeInSteps?(value: V, op: O, time: number): Steps<{ readonly value: V; readonly response: R }>;
+  /** The log's time at `machine.init`, if that state is restored from another cluster. */
+  readonly initialTime?: number;
   /** Lets servers notice that they execute commands differently. It needs `executeInSteps`, and a server with one group. */
   readonly digester?: Digester<V, R>;
 }

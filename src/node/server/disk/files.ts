@@ -65,13 +65,15 @@ export function writeDurably(fd: number, bytes: Buffer, at: number, done: (error
   });
 }
 
-type Portions = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+export type Portions = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** Creates a file atomically and durably, in a folder that this process has locked. */
 export async function makeFile(folder: string, name: string, portions: Portions, size = 0): Promise<void> {
   const temporary = join(folder, `${name}.new`);
   try {
-    await fillFile(temporary, 'w', portions, size);
+    const fd = await promisify(open)(temporary, 'w');
+    // Closing, and opening the folder, are synchronous, because each asynchronous call waits for a round of a busy server's event loop.
+    await fillFile(fd, portions, size).finally(() => closeSync(fd));
     await renameDurably(temporary, join(folder, name));
   } catch (error) {
     await rm(temporary).catch(() => {});
@@ -80,31 +82,25 @@ export async function makeFile(folder: string, name: string, portions: Portions,
 }
 
 /** Writes a file durably, padded with zeros up to `size`. The padding allocates the blocks, so later writes need no update of file system metadata. */
-export async function fillFile(path: string, flags: 'w' | 'r+', portions: Portions, size = 0): Promise<void> {
-  const fd = await promisify(open)(path, flags);
-  try {
-    let [length, synced] = [0, 0];
-    const add = async (bytes: Uint8Array): Promise<void> => {
-      await promisify(writeFile)(fd, bytes);
-      length += bytes.length;
-      if (length - synced < PORTION) return;
-      synced = length;
-      const began = performance.now();
-      await promisify(fdatasync)(fd);
-      // Pause for as long as the sync took, to leave the disk to other writes.
-      await sleep(performance.now() - began);
-    };
-    for await (const bytes of portions) await add(bytes);
-    const zeros = Buffer.alloc(Math.min(PORTION, Math.max(0, size - length)));
-    while (length < size) await add(zeros.subarray(0, size - length));
-    if (length === 0 || synced < length) await promisify(fdatasync)(fd);
-  } finally {
-    // Closing, and opening the folder, are synchronous, because each asynchronous call waits for a round of a busy server's event loop.
-    closeSync(fd);
-  }
+export async function fillFile(fd: number, portions: Portions, size = 0): Promise<void> {
+  let [length, synced] = [0, 0];
+  const add = async (bytes: Uint8Array): Promise<void> => {
+    await promisify(writeFile)(fd, bytes);
+    length += bytes.length;
+    if (length - synced < PORTION) return;
+    synced = length;
+    const began = performance.now();
+    await promisify(fdatasync)(fd);
+    // Pause for as long as the sync took, to leave the disk to other writes.
+    await sleep(performance.now() - began);
+  };
+  for await (const bytes of portions) await add(bytes);
+  const zeros = Buffer.alloc(Math.min(PORTION, Math.max(0, size - length)));
+  while (length < size) await add(zeros.subarray(0, size - length));
+  if (length === 0 || synced < length) await promisify(fdatasync)(fd);
 }
 
-export async function renameDurably(from: string, to: string): Promise<void> {
+async function renameDurably(from: string, to: string): Promise<void> {
   await rename(from, to);
   const names = openSync(dirname(to), 'r');
   try {

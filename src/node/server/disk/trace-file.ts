@@ -1,18 +1,21 @@
-import { fstatSync, openSync, readSync, writeSync } from 'node:fs';
-import { closeQuietly, closingOnError } from './files.ts';
+import { close, fstat, open, read, writeFile } from 'node:fs';
+import { promisify } from 'node:util';
 
-/** A trace log on disk. */
+/** A trace log on disk. Every call is asynchronous, so that a slow folder does not block the process. */
 export interface TraceFile {
   /** Appends whole lines, as one write to the operating system, which keeps them when the process is killed. It is not synced to the disk. */
   write(text: string): void;
-  close(): void;
+  /** See `World.afterTrace`. */
+  afterWrites(done: () => void): void;
+  close(): Promise<void>;
 }
 
 /** Does the file end in the middle of a line? */
-function isTorn(fd: number): boolean {
-  const { size } = fstatSync(fd);
-  const last = Buffer.alloc(1);
-  return size > 0 && readSync(fd, last, 0, 1, size - 1) === 1 && last.toString() !== '\n';
+async function isTorn(fd: number): Promise<boolean> {
+  const { size } = await promisify(fstat)(fd);
+  const last = Buffer.from('\n');
+  if (size > 0) await promisify(read)(fd, last, 0, 1, size - 1);
+  return last.toString() !== '\n';
 }
 
 /**
@@ -20,19 +23,33 @@ function isTorn(fd: number): boolean {
  * @param onError called for the first failed write. Nothing is written after that, because a log may be truncated but must have no gaps.
  * @throws Error if the file cannot be opened
  */
-export function openTraceFile(path: string, onError: (error: unknown) => void): TraceFile {
-  const fd = openSync(path, 'a+');
-  let broken = false;
-  const write = (text: string): void => {
-    if (broken) return;
+export async function openTraceFile(path: string, onError: (error: unknown) => void): Promise<TraceFile> {
+  const fd = await promisify(open)(path, 'a+');
+  let isBroken = false;
+  let pending = 0;
+  let written = Promise.resolve();
+  const append = async (text: string): Promise<void> => {
     try {
-      const bytes = Buffer.from(text);
-      for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done);
+      if (!isBroken) await promisify(writeFile)(fd, text);
     } catch (error) {
-      broken = true;
+      isBroken = true;
       onError(error);
     }
+    pending -= 1;
   };
-  if (closingOnError(fd, () => isTorn(fd))) write('\n');
-  return { write, close: () => closeQuietly(fd) };
+  const file: TraceFile = {
+    write: (text) => {
+      pending += 1;
+      written = written.then(() => append(text));
+    },
+    afterWrites: (done) => (pending === 0 ? done() : void written.then(done)),
+    close: () => written.then(() => promisify(close)(fd)).catch(() => {}),
+  };
+  try {
+    if (await isTorn(fd)) file.write('\n');
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
+  return file;
 }

@@ -55,6 +55,11 @@ export class DiskWatch {
     this.longestWrite = Math.max(this.longestWrite, took);
     this.writeTimes.add(took / 1000);
     this.writeBegan = undefined;
+    this.responded();
+  }
+
+  /** Ends a stall, which the trace log can cause too. */
+  responded(): void {
     this.waited = 0;
   }
 }

@@ -18,6 +18,8 @@ import { type ChunkStore, type Disk, realTimers, type World } from '../world/wor
 export interface Salvaged<V> {
   readonly cluster: string;
   readonly value: V;
+  /** The log's time at that state, or 0 if it is unknown. */
+  readonly time: number;
 }
 
 /** The contents of a stopped server's disk, and the settings that they were written with. */
@@ -54,7 +56,7 @@ export function salvageState<V, O, R>(
   remains: Remains,
   app: EmbeddedApplication<V, O, R>,
   world: Pick<World, 'now' | 'soon'>,
-  done: (value: V) => void,
+  done: (value: V, time: number) => void,
   fail: (error: unknown) => void,
 ): void {
   const guard: Guard = (f) => {
@@ -68,7 +70,7 @@ export function salvageState<V, O, R>(
     const replica = replicaOf(remains);
     const machine = new Replicated(app, remains.sessionTimeout, app.digester && new Journal(app.digester, remains.records, world));
     const work = replay(replica, machine, remains.protocol === 'multi-paxos');
-    const applyLog = (): void => (runSlice(work, world) ? done(machine.value()) : world.soon(() => guard(applyLog)));
+    const applyLog = (): void => (runSlice(work, world) ? done(machine.value(), machine.time()) : world.soon(() => guard(applyLog)));
     const at = replica.machineAt();
     const manifest = decodeManifest(at?.machine);
     if (manifest !== undefined)
@@ -89,8 +91,10 @@ export async function salvage<V, O, R>(folder: string, app: EmbeddedApplication<
     const { members, sessionTimeout } = settingsFor({ self, peers: {} }, agreed, self);
     const remains = { self, members, protocol, sessionTimeout, records: store.disk.read(), chunks: store.chunks };
     const world = { ...realTimers, now: (): number => performance.now() };
-    const value = await new Promise<V>((resolve, reject) => salvageState(remains, app, world, resolve, reject));
-    return { cluster: agreed.cluster ?? '', value };
+    const { cluster = '' } = agreed;
+    return await new Promise((resolve, reject) =>
+      salvageState(remains, app, world, (value, time) => resolve({ cluster, value, time }), reject),
+    );
   } finally {
     await store.close();
   }

@@ -62,6 +62,8 @@ export interface World {
   introduce?(name: string, address: string): void;
   /** Called before each turn of the first group's leader, so that a cluster without an id gets one. */
   leads?(term: number, voters: readonly string[]): void;
+  /** Calls `done` once the trace log contains all lines so far, possibly before it returns. */
+  afterTrace?(done: () => void): void;
   clusterId?(): string | undefined;
   /** Reports a fatal error. The server does nothing more, and its process must exit. */
   fail(error: Error): void;

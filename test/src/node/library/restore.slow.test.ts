@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { NoVote } from '../../../../src/multi-paxos/log.ts';
 import { createTestCluster, PROTOCOLS, type ProtocolName, replicate, restore, SortedMap } from '../../../../src/node/library/index.ts';
@@ -181,5 +181,22 @@ it('restore() brings back a SortedMap from a file and from a folder', async () =
     const restored = await kept(restore(join(scratch, source), { ...options(`new${n}`, 'a'), ...keyed }));
     await restored.submit('b');
     expect(JSON.stringify(await restored.read())).toBe('{"__proto__":1,"b":2,"z":0}');
+  }
+});
+
+it.each(PROTOCOLS)('time does not go back in a restored %s cluster whose clock is behind', async (protocol) => {
+  const clock = { initial: 0, apply: (last: number, _: null, { time }: { time: number }) => ({ state: time, result: time - last }) };
+  const timed = (cluster: string, name: string) => ({ ...options(cluster, name, 'a', protocol), ...clock });
+  const ahead = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 86_400_000);
+  const old = await kept(replicate(timed('old', 'a')));
+  await old.submit(null).finally(() => ahead.mockRestore());
+  await old.exportSnapshot(join(scratch, 'file'));
+  for (const [n, source] of ['file', 'old/a', 'new0/b'].entries()) {
+    await stopAll();
+    await (await restore(join(scratch, source), timed(`new${n}`, 'a'))).stop();
+    const [a, b] = await Promise.all([kept(replicate(timed(`new${n}`, 'a'))), kept(replicate(timed(`new${n}`, 'b')))]);
+    await a.addMember('b', at('b'));
+    await a.transferLeadership('b');
+    expect(await b.submit(null)).toBeGreaterThanOrEqual(0);
   }
 });

@@ -15,6 +15,8 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const writing = (text: string) => (draft: string) => writeFile(draft, text, { flag: 'r+' });
 const killed = () => new Promise(() => {});
+const leaveDraft = (file: string) =>
+  new Promise((created) => replaceBackup(file, (draft) => Promise.resolve(draft).then(created).then(killed)));
 
 it.each(['before', 'after'])('a backup that is overtaken %s its write reads the state again', async (moment) => {
   let state = 'old';
@@ -46,7 +48,7 @@ it('a backup that is always overtaken gives up', async () => {
 });
 
 it('a backup leaves the draft of another path alone, which may have the longest name', async () => {
-  void replaceBackup(join(folder, 'x'.repeat(255)), killed);
+  await leaveDraft(join(folder, 'x'.repeat(255)));
   await replaceBackup(path, writing('whole'));
   expect(readdirSync(folder)).toHaveLength(2);
 });
@@ -55,7 +57,7 @@ it.each([
   ['ENOSPC', 0],
   ['ETIMEDOUT', 1],
 ])('a backup that fails with %s leaves %i earlier drafts', async (code, count) => {
-  void replaceBackup(path, killed);
+  await leaveDraft(path);
   await expect(replaceBackup(path, () => Promise.reject(Object.assign(new Error(code), { code })))).rejects.toThrow(code);
   expect(readdirSync(folder)).toHaveLength(count);
 });

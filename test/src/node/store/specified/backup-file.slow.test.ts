@@ -6,7 +6,7 @@ import { afterAll, expect, it } from 'vitest';
 import { contents } from '../../../../../conformance/clusters/backup/file.ts';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
-import { readSnapshotFile, writeSnapshotFile } from '../../../../../src/node/library/snapshot-file.ts';
+import { readSnapshotFile, snapshotLines } from '../../../../../src/node/library/snapshot-file.ts';
 import { StoreError } from '../../../../../src/node/server/disk/identity.ts';
 import { BackupError, backupOf, readBackup } from '../../../../../src/node/store/backup/backup.ts';
 
@@ -83,7 +83,7 @@ it('after any two faults, a backup of the store is accepted only if it is whole'
 });
 
 it('after any two faults, a file from exportSnapshot is accepted only if it is whole', async () => {
-  await writeSnapshotFile(path, 'monday', ['a', 'b']);
+  writeFileSync(path, Buffer.concat([...snapshotLines({ cluster: 'monday', time: 1 }, ['a', 'b'])]));
   const read = () => readSnapshotFile(path, { add: () => true, finish: () => 'state' });
   expect(await compare('src/node/library/snapshot-file.ts#readSnapshotFile', read)).toMatchObject({ proved: true });
 });
