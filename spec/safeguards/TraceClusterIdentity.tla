@@ -33,7 +33,7 @@ TraceStep(process, line) ==
           [] line.action = "Visit" ->
                 /\ Connect(f, g, line.how)
                 /\ result' = [welcomes |-> ShakesHands(f, g, line.how), admits |-> Handles(f, g, line.how),
-                              stops |-> Stops(f, g, line.how),
+                              stops |-> Stops(f, g, [line.how EXCEPT !.restored = {At(n) : n \in ItemsOf(@)}]),
                               stored |-> Stored(f)']
 
 TraceSeen(process) == [result |-> result]

@@ -7,7 +7,9 @@
 (*              does                                                       *)
 (*   isListed   the host has the visitor's address                         *)
 (*   isAdded    the visitor's directory has that address                   *)
-(*   isEdited   the visitor's address for the host was edited            *)
+(*   isEdited   the visitor's address for the host was edited              *)
+(*   isNamed    the host's options list the visitor at its own address     *)
+(*   restored   the folders that a restore has created                     *)
 (*   isEarlier  the visitor runs a release before cluster ids              *)
 (***************************************************************************)
 EXTENDS ClusterIdentity
@@ -22,10 +24,16 @@ IsMember(how) == how.isListed \/ how.isAdded
 Trusts(host, visitor, how) == ShakesHands(host, visitor, how) /\ (IsUnchecked(how) \/ Admits(host, visitor))
 Handles(host, visitor, how) == Trusts(host, visitor, how) /\ IsMember(how)
 
+\* A repeated restore creates new folders with the same names on purpose.
+MayBeLeftOver(host, visitor, how) ==
+    \/ host \in how.restored
+    \/ ~IsFounder(host) /\ ~how.isNamed /\ knows[visitor] \cap how.restored # {}
+
 \* The handshake names the folder that the visitor expects. An earlier release names it only in its directory.
 Stops(host, visitor, how) ==
     /\ IF how.isEarlier THEN ShakesHands(host, visitor, how) /\ ~IsUnchecked(how) ELSE KeysMatch(how.keys)
     /\ IsFounder(host) \/ how.isOpen
+    /\ ~MayBeLeftOver(host, visitor, how)
     /\ HasLostFolder(host, visitor, how.isOpen, how.isEdited)
 
 \* A visitor that was never added may still start again with a new folder, so its folder is not stored.

@@ -133,10 +133,15 @@ export function writeIdentity(folder: string, { clusterId, replaced = {}, ...ide
   writeDurably(folder, file, `${said}\n${sealOf(said)}\n`);
 }
 
+/** Ends the id of a folder that a restore has created. As a part of the id, it reaches all members, and earlier releases keep it. */
+const RESTORED = '-restored';
+
+export const isRestored = (id = ''): boolean => id.endsWith(RESTORED);
+
 /** A UUID of version 7, which begins with its creation time in milliseconds. */
-export function newFolderId(time: number): string {
+export function newFolderId(time: number, isForRestore = false): string {
   const digits = Math.floor(time).toString(16).padStart(12, '0');
-  return `${digits.slice(0, 8)}-${digits.slice(8)}-7${randomUUID().slice(15)}`;
+  return `${digits.slice(0, 8)}-${digits.slice(8)}-7${randomUUID().slice(15)}${isForRestore ? RESTORED : ''}`;
 }
 
 /** Returns a key that sorts folder ids by age. The random ids of earlier releases count as the oldest. */
@@ -144,7 +149,7 @@ export const createdAt = (id = ''): string => (id.charAt(14) === '7' ? id.slice(
 
 /** Creates and stores the identity of a new folder. */
 export function newIdentity(folder: string, server: string, agreed: Readonly<Record<string, string>>, file: string = FILE): Identity {
-  const identity = { format: 1, name: server, store: newFolderId(Date.now()), joined: false, agreed, peers: {} };
+  const identity = { format: 1, name: server, store: newFolderId(Date.now(), file === RESTORING), joined: false, agreed, peers: {} };
   writeIdentity(folder, identity, file);
   return identity;
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { read } from '../../../core/index.ts';
-import { createdAt } from '../disk/identity.ts';
+import { createdAt, isRestored } from '../disk/identity.ts';
 
 /** Decides whether two servers belong to the same cluster (docs/adr/0043-cluster-identity.md). */
 
@@ -38,7 +38,7 @@ export function isSameCluster(a: Roster, b: Roster, firstMembers: readonly strin
   return !haveIds || Object.keys(a.folders).some((name) => agreeOn(name, a, b));
 }
 
-interface Circumstances {
+export interface Circumstances {
   /** Whether this server is the only first member, which asks nobody before it starts. */
   readonly isFounder: boolean;
   /** Whether the servers store addresses, as the library does. Only then can `isEdited` be true. */
@@ -46,11 +46,17 @@ interface Circumstances {
   /** Whether the witness's options have a new address for this server, at which it may have found a stranger. */
   readonly isEdited: boolean;
   readonly hasSameSettings: boolean;
+  /** Whether this server's options list the witness, at the address that the witness's cluster has for it. */
+  readonly isNamed: boolean;
 }
 
 /** Whether the witness shows that this server's folder replaces a lost one. See `HasLostFolder` in spec/safeguards/ClusterIdentity.tla. */
-export function hasLostFolder(own: Roster, witness: Roster, { isFounder, isOpen, isEdited, hasSameSettings }: Circumstances): boolean {
+export function hasLostFolder(own: Roster, witness: Roster, how: Circumstances): boolean {
+  const { isFounder, isOpen, isEdited, hasSameSettings, isNamed } = how;
   if (!disagreeOn(own.name, own, witness)) return false;
+  // A repeated restore creates new folders with the same names on purpose, and the witness may be left over from an earlier attempt.
+  if (isRestored(own.folders[own.name])) return false;
+  if (!isFounder && !isNamed && Object.values(witness.folders).some(isRestored)) return false;
   const [created, remembered] = [createdAt(own.folders[own.name]), createdAt(witness.folders[own.name])];
   // The settings may have been stored only in the lost folder.
   if (isFounder && created > remembered && !isEdited && (isOpen || hasSameSettings)) return true;

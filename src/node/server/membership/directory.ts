@@ -6,7 +6,7 @@ import { type Listed, readAddresses, SECOND_CLUSTER, StoreError, unpackPeers } f
 import { FrameError } from '../tcp/frames.ts';
 import type { Expected, Visitor } from '../tcp/handshake.ts';
 import type { Peers } from '../tcp/peers.ts';
-import { disagreeOn, hasLostFolder, isSameCluster, newClusterId, type Roster } from './cluster-identity.ts';
+import { type Circumstances, disagreeOn, hasLostFolder, isSameCluster, newClusterId, type Roster } from './cluster-identity.ts';
 
 /**
  * Tracks the cluster's id, and the address and the data folder id of every other server. Servers exchange directories on each new connection and after
@@ -117,10 +117,10 @@ export class Directory {
     return folder === undefined ? undefined : { folder, isEdited: this.isEdited(name) };
   }
 
-  /** Stops this server if an authenticated visitor shows that it has lost its folder. */
+  /** Stops a founder if an authenticated visitor shows that it has lost its folder. Other servers wait for the visitor's directory. */
   confront({ name, store }: Visitor, { folder, isEdited }: Expected, hasSameSettings: boolean): void {
     const folders = { [name]: store, [this.store.identity.name]: folder };
-    this.stopIfLost({ name, clusterId: undefined, folders }, isEdited, hasSameSettings);
+    if (this.isFounder) this.stopIfLost({ name, clusterId: undefined, folders }, { isEdited, hasSameSettings, isNamed: false });
   }
 
   /** Returns a refusal if the visitor may not connect. An open directory lets unknown servers connect, because their directory may show that they are members. */
@@ -180,8 +180,9 @@ export class Directory {
 
   private take(visit: Visit, received: Received): void {
     const [own, theirs] = [this.roster(), received.roster];
-    // Earlier releases name this server's folder only in their directory.
-    const isLost = this.stopIfLost(theirs, Object.hasOwn(received.edits, own.name), true);
+    const option = this.option(theirs.name);
+    const isNamed = option !== undefined && option === read.peek(read.peek(received.addresses, theirs.name), 'address');
+    const isLost = this.stopIfLost(theirs, { isEdited: Object.hasOwn(received.edits, own.name), hasSameSettings: true, isNamed });
     const firstMembers = this.store.identity.agreed.members?.split(',') ?? [];
     const isForeign = !isLost && !isSameCluster(own, theirs, firstMembers);
     if (isForeign || disagreeOn(own.name, own, theirs)) {
@@ -196,11 +197,15 @@ export class Directory {
     if (this.isOpen) this.takeAddresses(received);
   }
 
+  private get isFounder(): boolean {
+    return this.store.identity.agreed.members === this.store.identity.name;
+  }
+
   /** Returns whether the witness shows that this server has lost its folder. */
-  private stopIfLost(witness: Roster, isEdited: boolean, hasSameSettings: boolean): boolean {
-    const { name, agreed } = this.store.identity;
-    const isFounder = agreed.members === name;
-    if (!hasLostFolder(this.roster(), witness, { isFounder, isOpen: this.isOpen, isEdited, hasSameSettings })) return false;
+  private stopIfLost(witness: Roster, how: Omit<Circumstances, 'isFounder' | 'isOpen'>): boolean {
+    const { name } = this.store.identity;
+    const { isFounder, isOpen } = this;
+    if (!hasLostFolder(this.roster(), witness, { ...how, isFounder, isOpen })) return false;
     const doubt = `If ${name} has never lost its folder, stop ${witness.name}, which then belongs to another cluster`;
     if (isFounder) {
       const damage = `Its empty folder has founded a second cluster, whose writes the cluster of ${witness.name} lacks, so stop any members that it has added`;

@@ -222,3 +222,51 @@ it('bootstrap: false allows restore, restarts and joining members, and refuses t
   rmSync(folder('a'), { recursive: true });
   await expect(start('a', options)).rejects.toMatchObject(FORBIDDEN);
 });
+
+describe('with a restore that is repeated under the same name', () => {
+  const cluster = 'restored';
+  const second = (name: Name, founder: Name = 'a') => ({ cluster, data: folder(`second-${name}`), members: { a: at(founder) } });
+
+  async function restored(more: Options) {
+    const a = await restore(folder('lost'), { ...optionsOf('a', more), cluster });
+    a.on('error', (error) => Object.assign(failures, { a: error }));
+    running.push(a);
+    return a;
+  }
+
+  beforeEach(async () => {
+    await found([]);
+    await loseFounder();
+    const a = await restored({});
+    for (const name of ['b', 'c'] as const) await start(name, { cluster }).then(() => a.addMember(name, at(name)));
+    await stopAll();
+    logged = [];
+  });
+
+  it('a leftover member does not stop a restored founder, whether that is alone, has reused its name or has restarted', async () => {
+    const a = await restored(second('a'));
+    await start('b', { cluster });
+    expect(await verdict()).toEqual({});
+    const b = await start('b', { ...second('b'), address: at('spare') });
+    await a.addMember('b', at('spare'));
+    await a.stop();
+    logged = [];
+    await start('a', second('a'));
+    expect([await verdict(), await b.submit(1)]).toEqual([{}, 2]);
+  });
+
+  it.each(['a', 'c'] as const)('the leftover member %s does not stop a member that waits to be added', async (leftover) => {
+    const a = await restored({ ...second('a', 'spare'), address: at('spare') });
+    await start(leftover, { cluster });
+    const b = await start('b', second('b', 'spare'));
+    await expect.poll(() => logged.join('\n')).toMatch(/^b logs.*lost what/m);
+    await a.addMember('b', at('b'));
+    expect([await b.submit(1), failures]).toEqual([2, {}]);
+  });
+
+  it.each(['a', 'b'] as const)('the member %s of a restored cluster still stops if it has lost its folder', async (name) => {
+    rmSync(folder(name), { recursive: true });
+    await Promise.all([start('a', { cluster }), start('b', { cluster })]);
+    await expect.poll(() => failures[name]?.message).toContain(`${name} has taken part before`);
+  });
+});

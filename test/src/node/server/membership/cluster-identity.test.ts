@@ -23,7 +23,7 @@ it.each([
 });
 
 it('a server detects that its data folder was replaced when a peer remembers a different folder id for it', () => {
-  const how = { isFounder: false, isOpen: true, isEdited: false, hasSameSettings: true };
+  const how = { isFounder: false, isOpen: true, isEdited: false, hasSameSettings: true, isNamed: false };
   expect(['b1', 'b1 c2', 'b1 a1', 'b2'].map((own) => hasLostFolder(roster(own), roster('c2 b2 a1'), how))).toEqual([
     true,
     true,

@@ -17,8 +17,10 @@ const NAMES = ['a', 'b', 'c', 'd'] as const;
 const FOLDERS = [1, 2, 3].flatMap((cluster) =>
   NAMES.map((name) => ({ name, cluster, created: cluster % 3, settings: cluster < 3 ? 'raft' : 'pull-raft' })),
 );
+/** The position of the folder that a restore has created. */
+const RESTORED = 1;
 /** The time 0 stands for a folder of an earlier release. */
-const IDS: readonly string[] = FOLDERS.map(({ created }) => (created === 0 ? randomUUID() : newFolderId(created)));
+const IDS: readonly string[] = FOLDERS.map(({ created }, n) => (created === 0 ? randomUUID() : newFolderId(created, n + 1 === RESTORED)));
 const idOf = (position: number): string => IDS[position - 1] ?? '';
 /** Nothing dials these addresses. */
 const ADDRESSES = Object.fromEntries(NAMES.map((name) => [name, '127.0.0.1:1']));
@@ -96,6 +98,8 @@ class Host {
       isListed,
       isAdded,
       isEdited,
+      isNamed: isListed && !this.edited.includes(self) && JSON.parse(visitor.directory.text()).addresses[self]?.address === ADDRESSES[self],
+      restored: [RESTORED],
       isEarlier: clusterId === undefined,
     };
     const welcomes = this.welcomes(visitor);
