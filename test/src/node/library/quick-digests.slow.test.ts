@@ -77,19 +77,23 @@ it('members of earlier releases get only full digests', async () => {
 });
 
 it('a member that catches up from a snapshot with an old base and defaults can restart', async () => {
-  const cluster = createTestCluster(listing);
+  // A long state is saved rarely, so the leader keeps its base.
+  const cluster = createTestCluster({ ...listing, initial: listing.initial.map((item) => ({ ...item, text: 'x'.repeat(1000) })) });
   const a = cluster.member('a');
   await a.transferLeadership('a');
+  await a.submit({ id: 0, size: 2 });
+  await cluster.member('c').snapshot();
   await a.submit({ id: 1 });
   await a.snapshot();
   await a.submit({ id: 2 });
   await cluster.advance(1000);
   cluster.partition('c');
-  for (let id = 0; id < 20; id++) await a.submit({ id, text: 'x'.repeat(200) });
+  for (let id = 0; id < 20; id++) await a.submit({ id, text: 'x'.repeat(600) });
+  await cluster.advance(3000);
   cluster.heal();
   await cluster.advance(2000);
   restart(cluster, 'c');
-  expect(added(await answersOf(cluster))).toEqual([22, 22, 22]);
+  expect(added(await answersOf(cluster))).toEqual([23, 23, 23]);
 });
 
 it.each(PROTOCOLS)('a default that appears late stops no %s member, whatever the order of snapshots and crashes', async (protocol) => {
