@@ -13,29 +13,38 @@ interface Job {
   readonly start: (job: Job) => void;
 }
 
-const waiting: Set<Job> = new Set();
-const running: Set<Job> = new Set();
+export class BackupJobs {
+  private readonly waiting: Set<Job> = new Set();
+  private readonly running: Set<Job> = new Set();
 
-function startJobs(): void {
-  for (const job of waiting) {
-    if (running.size >= MAX_JOBS.process) return;
-    if ([...running].filter(({ folder }) => folder === job.folder).length >= MAX_JOBS.folder) continue;
-    waiting.delete(job);
-    running.add(job);
-    job.start(job);
+  async run<T>(folder: string, work: () => Promise<T>): Promise<T> {
+    const job = await new Promise<Job>((start) => {
+      this.waiting.add({ folder, start });
+      this.startJobs();
+    });
+    try {
+      return await work();
+    } finally {
+      this.running.delete(job);
+      this.startJobs();
+    }
+  }
+
+  private startJobs(): void {
+    const { waiting, running } = this;
+    for (const job of waiting) {
+      if (running.size >= MAX_JOBS.process) return;
+      if ([...running].filter(({ folder }) => folder === job.folder).length >= MAX_JOBS.folder) continue;
+      waiting.delete(job);
+      running.add(job);
+      job.start(job);
+    }
   }
 }
 
+const jobs = new BackupJobs();
+
 /** Runs `work` once the folder of this file may use another thread. `work` must make one file call at a time, and wait for no other job. */
-export async function inBackupFolder<T>(file: string, work: () => Promise<T>): Promise<T> {
-  const job = await new Promise<Job>((start) => {
-    waiting.add({ folder: dirname(resolve(file)), start });
-    startJobs();
-  });
-  try {
-    return await work();
-  } finally {
-    running.delete(job);
-    startJobs();
-  }
+export function inBackupFolder<T>(file: string, work: () => Promise<T>): Promise<T> {
+  return jobs.run(dirname(resolve(file)), work);
 }

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { basename } from 'node:path';
 import { propertiesOf } from '../../../../src/core/assert.ts';
 import { read } from '../../../../src/core/index.ts';
+import { BackupJobs } from '../../../../src/node/server/disk/backup-folders.ts';
 import { LogDisk } from '../../../../src/node/server/disk/log-disk.ts';
 import { BLOCK } from '../../../../src/node/server/disk/records.ts';
 import { type Call, directly, invoke, patch } from './patch.ts';
@@ -89,6 +90,8 @@ export function patchFiles(): void {
     if (name in fs.promises) patch(fs.promises, name, ({ owner, args }) => promised(owner, name, args));
   }
   patch(childProcess, 'spawnSync', flock);
+  // The simulated processes share one queue, where the jobs of killed processes would never end.
+  patch(BackupJobs.prototype, 'run', ({ args: [, work] }) => invoke(work, []));
   // Short logs are quick to create and to read, and fill up within a test.
   for (const name of ['begin', 'read'])
     patch(LogDisk.prototype, name, ({ self, real }) => {
