@@ -77,8 +77,13 @@ export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
     },
   ],
   RaftHistory_proofs: [
-    { rule: 'a server votes once per term', module: 'Raft', guard: 'votedFor[i] \\in {Nil, j}', lemma: 'StepIsCore' },
-    { rule: 'a leader commits in its own term', module: 'Raft', guard: 'TermAt(i, n) = currentTerm[i]', lemma: 'CommitRefines' },
+    {
+      rule: 'a leader needs a majority of the votes',
+      module: 'Raft',
+      guard: '"Candidate"\n    /\\ Decides(votesGranted[i], Config(i))',
+      replacement: '"Candidate"',
+      lemma: 'NewLeader',
+    },
   ],
   RaftLogMembers_proofs: [
     {
@@ -95,6 +100,29 @@ export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
     },
   ],
   Raft_proofs: [
+    {
+      rule: 'a new server knows no committed entry',
+      module: 'Raft',
+      guard: 'commitIndex = [i \\in Server |-> 0]',
+      lemma: 'SafetyInit',
+    },
+  ],
+  RaftSnapshots_proofs: [
+    {
+      rule: 'a snapshot contains only applied entries',
+      module: 'Raft',
+      guard: 'LET n == lastApplied[i]',
+      replacement: 'LET n == LastIndex(i)',
+      lemma: 'SnapshotStep',
+    },
+    {
+      rule: 'a follower discards a log that conflicts with the snapshot',
+      module: 'Raft',
+      guard: 'TermAt(i, n) = m.lastIncludedTerm',
+      lemma: 'InstallStep',
+    },
+    { rule: 'a server votes once per term', module: 'Raft', guard: 'votedFor[i] \\in {Nil, j}', lemma: 'VoteStep' },
+    { rule: 'a leader commits in its own term', module: 'Raft', guard: 'TermAt(i, n) = currentTerm[i]', lemma: 'CommittableIs' },
     {
       rule: 'a follower commits only entries that it has compared',
       module: 'Raft',

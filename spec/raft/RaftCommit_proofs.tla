@@ -1,7 +1,7 @@
 --------------------------- MODULE RaftCommit_proofs ---------------------------
 (***************************************************************************)
 (* What a server of RaftLog may know to be committed.  RaftLog has no      *)
-(* commitIndex, so RaftHistory_proofs.tla applies these lemmas to Raft's.  *)
+(* commitIndex, so Raft_proofs.tla applies these lemmas to Raft's.         *)
 (* docs/proofs.md says how to check the proof.                             *)
 (***************************************************************************)
 EXTENDS RaftLog_proofs
@@ -91,6 +91,32 @@ LEMMA FollowerKnows ==
 <1>1. Final(t, k) BY DEF Final
 <1>2. Final(t, k)' /\ Same(log'[j], committed', k) BY <1>1, FinalStays, FollowerHolds
 <1> QED BY <1>2 DEF Knows, Final, AppendEntries
+
+LEMMA KnowsLess ==
+    ASSUME Inv, NEW j \in Server, NEW n \in Nat, Knows(j, n), NEW k \in Nat, k <= n PROVE Knows(j, k)
+<1>1. Same(log[j], committed, k) BY DEF Knows, Same, Inv, TypeOK
+<1> QED BY <1>1 DEF Knows, Final
+
+\* A leader that may commit n entries agrees with the committed ones. Raft's snapshots need that
+\* before the step is known to be a step of RaftLog, because their contents are read from `committed`.
+LEMMA CommitAgrees ==
+    ASSUME Inv, NEW i \in Server, state[i] = "Leader", NEW n \in 1 .. Len(log[i]),
+           log[i][n].term = currentTerm[i], NEW Q \in Quorum, Q \subseteq Holders(i, n)
+    PROVE \A k \in 1 .. n : k <= Len(committed) => log[i][k] = committed[k]
+<1> DEFINE t == currentTerm[i]  last == Len(committed)
+<1> committed \in Logs /\ log[i] \in Logs BY DEF Inv, TypeOK, Logs
+<1> SUFFICES ASSUME last \in 1 .. last
+             PROVE \A k \in 1 .. n : k <= last => log[i][k] = committed[k]
+  BY DEF Logs
+<1>1. PICK u \in 1 .. MaxTerm : u = committed[last].term /\ t \in 1 .. MaxTerm
+  BY EntryAssumption DEF Logs
+<1>2. InLeaders(log[i], n, t) /\ log[i] = written[t] BY DEF Inv, KeptInv, MayCommit, Kept, LogsInv
+<1>3. InLeaders(committed, last, u) /\ Same(committed, written[u], last)
+  BY <1>1 DEF Inv, CommittedInv, Ends, Kept, MadeOf
+<1>4. HasLeader(t) /\ HasLeader(u) BY <1>3 DEF HasLeader, Same
+<1>5. Same(committed, log[i], last) \/ Same(log[i], written[u], n)
+  BY <1>1, <1>2, <1>3, <1>4 DEF InLeaders
+<1> QED BY <1>3, <1>5 DEF Same
 
 LEMMA LeaderKnows ==
     ASSUME Inv, NEW i \in Server, NEW n \in Nat, n > 0, Commit(i, n) PROVE Knows(i, n)'

@@ -1,24 +1,29 @@
 -------------------------- MODULE RaftHistory_proofs --------------------------
 (***************************************************************************)
-(* Raft.tla, with its messages, refines RaftLog.tla if the members are     *)
-(* fixed and take no snapshots.  RaftHistory.tla defines the mapping.      *)
-(* docs/proofs.md says how to check the proof.                             *)
+(* The first part of the proof in Raft_proofs.tla. It describes Raft with  *)
+(* fixed members as a few kinds of steps (CoreStep) on whole logs, which   *)
+(* include the entries that a snapshot has replaced.                       *)
 (*                                                                         *)
-(* The proof first sorts Raft's actions into a few kinds (CoreStep).       *)
 (* Each kind keeps Inv, which says that a term has one leader and that     *)
-(* messages tell the truth.  With Inv, each kind is a step of RaftLog.     *)
+(* messages tell the truth. With Inv, each kind is a step of RaftLog,      *)
+(* under the mapping of RaftHistory.tla.                                   *)
 (***************************************************************************)
 EXTENDS RaftHistory, Basics_proofs
 
 ASSUME CoreAssumption ==
-    MaxConfigs = 0 /\ Compacting = {} /\ IsFiniteSet(InitVoters) /\ Electable \in Seq(SUBSET Server)
+    MaxConfigs = 0 /\ IsFiniteSet(InitVoters) /\ Electable \in Seq(SUBSET Server)
 
 Logs == Seq(Written)
 Records == [entry : Written, term : Terms]
 TermIn(r, n) == IF n = 0 THEN 0 ELSE r[n].term
+EntriesOf(c) == [n \in DOMAIN c |-> c[n].entry]
+Wholes == [i \in Server |-> Whole(i)]
 
 IsGrant(m) == m.type = "RequestVoteResponse" /\ m.voteGranted
-IsAck(m) == m.type = "AppendEntriesResponse" /\ m.success
+IsAck(m) ==
+    \/ m.type = "AppendEntriesResponse" /\ m.success
+    \/ m.type = "InstallSnapshotResponse" /\ m.matchIndex # 0
+IsRequest(m) == m.type = "AppendEntriesRequest" \/ m.type = "InstallSnapshotRequest"
 
 \* In term t, server j has sent i its vote, or has acknowledged i's first n entries.
 Granted(j, i, t) == \E m \in msgs : IsGrant(m) /\ m.from = j /\ m.to = i /\ m.term = t
@@ -43,7 +48,7 @@ ServersOK ==
     /\ state \in [Server -> {"Follower", "PreCandidate", "Candidate", "Leader"}]
     /\ votesGranted \in [Server -> SUBSET Server]
 
-LogsOK == log \in [Server -> Logs] /\ snapshot = [i \in Server |-> NoSnapshot]
+LogsOK == Wholes \in [Server -> Logs]
 
 VotesInv ==
     /\ \A i, j \in Server, t \in Terms :
@@ -63,18 +68,18 @@ LeadersInv == \A i \in Server : state[i] = "Leader" => HasLed(i, currentTerm[i])
 \* Beyond MaxIndex, a log gains at most one no-op per term.
 LengthsInv ==
     \A i \in Server :
-        /\ Len(log[i]) <= MaxIndex + currentTerm[i]
-        /\ state[i] = "Candidate" => Len(log[i]) < MaxIndex + currentTerm[i]
+        /\ Len(Wholes[i]) <= MaxIndex + currentTerm[i]
+        /\ state[i] = "Candidate" => Len(Wholes[i]) < MaxIndex + currentTerm[i]
 
 WrittenInv ==
     /\ written \in [1 .. MaxTerm -> Logs]
     /\ \A t \in 1 .. MaxTerm : Len(written[t]) <= MaxIndex + t
-    /\ \A i \in Server : state[i] = "Leader" => written[currentTerm[i]] = log[i]
+    /\ \A i \in Server : state[i] = "Leader" => written[currentTerm[i]] = Wholes[i]
 
 ProgressInv ==
     /\ nextIndex \in [Server -> [Server -> Nat]] /\ matchIndex \in [Server -> [Server -> Nat]]
     /\ \A i, j \in Server : state[i] = "Leader" =>
-        /\ nextIndex[i][j] \in 1 .. Len(log[i]) + 1 /\ matchIndex[i][j] <= Len(log[i])
+        /\ nextIndex[i][j] \in 1 .. Len(Wholes[i]) + 1 /\ matchIndex[i][j] <= Len(Wholes[i])
         /\ Acked(j, i, currentTerm[i], matchIndex[i][j])
 
 \* Request m contains a part of log r.
@@ -86,19 +91,19 @@ IsCutFrom(m, r) ==
 AsksFor(m, i) ==
     /\ i \in Server /\ m.to # i /\ m.term \in 1 .. currentTerm[i]
     /\ state[i] = "Candidate" /\ currentTerm[i] = m.term =>
-        m.lastLogIndex = Len(log[i]) /\ m.lastLogTerm = TermIn(log[i], Len(log[i]))
+        m.lastLogIndex = Len(Wholes[i]) /\ m.lastLogTerm = TermIn(Wholes[i], Len(Wholes[i]))
 
 IsWellFormed(m) ==
-    /\ m.type \notin {"InstallSnapshotRequest", "InstallSnapshotResponse"}
-    /\ m.type = "AppendEntriesResponse" /\ ~ m.success =>
+    m.type = "AppendEntriesResponse" /\ ~ m.success =>
         m.prevLogIndex \in Int /\ m.matchIndex \in Int /\ m.matchIndex <= m.prevLogIndex
 
 MessageOK(m) ==
     /\ IsWellFormed(m)
     /\ m.type = "RequestVoteRequest" => AsksFor(m, m.candidateId)
-    /\ m.type = "AppendEntriesRequest" =>
-        /\ m.leaderId \in Server \ {m.to} /\ m.term \in 1 .. MaxTerm /\ HasLed(m.leaderId, m.term)
-        /\ IsCutFrom(m, written[m.term])
+    /\ IsRequest(m) =>
+        m.leaderId \in Server \ {m.to} /\ m.term \in 1 .. MaxTerm /\ HasLed(m.leaderId, m.term)
+    /\ m.type = "AppendEntriesRequest" => IsCutFrom(m, written[m.term])
+    /\ m.type = "InstallSnapshotRequest" => m.lastIncludedIndex \in 1 .. Len(written[m.term])
     /\ IsAck(m) =>
         /\ m.to \in Server /\ m.term \in 1 .. MaxTerm /\ HasLed(m.to, m.term)
         /\ m.matchIndex \in 0 .. Len(written[m.term])
@@ -112,61 +117,31 @@ Inv ==
     /\ ProgressInv /\ MessagesInv /\ CommittedOK
 
 -----------------------------------------------------------------------------
-\* Raft without snapshots and changes of membership
+\* The kinds of steps
 
 LEMMA Constants ==
     /\ MaxTerm \in Nat /\ MaxIndex \in Nat /\ MaxEntries \in Nat /\ MaxConfigs = 0
     /\ Nil \notin Server /\ InitVoters \subseteq Server /\ IsFiniteSet(InitVoters)
   BY BoundsAssumption, CoreAssumption DEF MaxTerm
 
-USE Constants DEF Inv, Terms, Send, SendAll, IsGrant, IsAck,
+USE Constants DEF Inv, Terms, Send, SendAll, IsGrant, IsAck, IsRequest,
                   durableVars, electionVars, machineVars, progressVars, leaderVars, historyVars
 
-PlainLogs ==
+\* RaftSnapshots_proofs.tla proves these two facts about the operators of Raft.tla.
+WholeLogs ==
     \A i \in Server :
-        /\ log[i] \in Logs /\ Base(i) = 0 /\ LastIndex(i) = Len(log[i]) /\ Whole(i) = log[i]
-        /\ Len(log[i]) \in Nat
-        /\ \A n \in Nat : TermAt(i, n) = TermIn(log[i], n)
-
-LEMMA LogsArePlain == LogsOK => PlainLogs
-<1> HAVE LogsOK
-<1>1. \A i \in Server : Base(i) = 0 /\ snapshot[i].lastIncludedTerm = 0 /\ log[i] \in Logs
-  BY DEF LogsOK, Base, NoSnapshot, Snapshot
-<1>2. ASSUME NEW i \in Server PROVE Whole(i) = log[i]
-  <2>1. [n \in 1 .. Base(i) |-> committed[n].entry] = <<>> BY <1>1
-  <2> QED BY <1>1, <2>1 DEF Whole, Logs
-<1> QED BY <1>1, <1>2 DEF PlainLogs, LastIndex, TermAt, TermIn, EntryAt, Logs
-
-LEMMA LogsStayPlain == LogsOK' => PlainLogs' BY LogsArePlain, PTL
-
-LEMMA MembersAreFixed ==
-    ASSUME PlainLogs, LogsOK, NEW i \in Server
-    PROVE /\ ~ MayReconfigure(i) /\ ~ IsJoint(Config(i)) /\ Electors(Config(i)) = InitVoters
-          /\ \A S : Decides(S, Config(i)) => IsMajority(S, InitVoters)
-<1> DEFINE s == SubSeq(log[i], 1, LastIndex(i) - Base(i))
-           C == SelectSeq(s, LAMBDA entry : entry.type = "config")
-<1>1. \A e \in Written : e.type # "config" BY DEF Written
-<1>2. s \in Seq(Written) BY DEF PlainLogs, Logs
-<1>3. C = <<>>
-  <2> HIDE DEF s
-  <2>1. C \in Seq(Written) /\ (Len(C) > 0 => C[1].type = "config") BY <1>2
-  <2> HIDE DEF C
-  <2> QED BY <1>1, <2>1
-<1>4. Config(i) = Configuration(InitVoters, InitLearners)
-  BY <1>3 DEF Config, ConfigAt, LogsOK, NoSnapshot, Snapshot
-<1>5. ConfigIndexes(i) = {} BY <1>1 DEF ConfigIndexes, LogIndexes, EntryAt, PlainLogs, Logs
-<1> QED BY <1>4, <1>5, SmallSets
-        DEF MayReconfigure, IsJoint, Electors, Decides, IsQuorum, IsMajority, Configuration
+        /\ Wholes[i] \in Logs /\ Len(Wholes[i]) \in Nat /\ LastIndex(i) = Len(Wholes[i])
+        /\ LastTerm(i) = TermIn(Wholes[i], Len(Wholes[i]))
+FixedVoters == \A i \in Server : \A S : Decides(S, Config(i)) => IsMajority(S, InitVoters)
 
 \* No vote and no entry depends on such a message.
 IsNoise(m) ==
-    IsWellFormed(m) /\ m.type \notin {"RequestVoteRequest", "AppendEntriesRequest"}
-    /\ ~ IsGrant(m) /\ ~ IsAck(m)
+    IsWellFormed(m) /\ m.type # "RequestVoteRequest" /\ ~ IsRequest(m) /\ ~ IsGrant(m) /\ ~ IsAck(m)
 SendsNoise == msgs \subseteq msgs' /\ \A m \in msgs' : m \in msgs \/ IsNoise(m)
 
 \* Server i at most steps down, or takes part in a PreVote.
 Quiet(i) ==
-    /\ SendsNoise /\ UNCHANGED <<durableVars, committed>>
+    /\ SendsNoise /\ UNCHANGED <<currentTerm, votedFor, Wholes, committed>>
     /\ \/ UNCHANGED state
        \/ state' = [state EXCEPT ![i] = "Follower"]
        \/ state' = [state EXCEPT ![i] = "PreCandidate"] /\ MayStand(i)
@@ -174,99 +149,97 @@ Quiet(i) ==
     /\ \A k \in Server : state'[k] = "Candidate" => votesGranted'[k] = votesGranted[k]
     /\ UNCHANGED progressVars \/ StopLeading(i)
 
-Stands(i) == MayStand(i) /\ state[i] # "Leader" /\ StartElection(i)
+Stands(i) == MayStand(i) /\ state[i] # "Leader" /\ StartElection(i) /\ UNCHANGED Wholes
+Adopts(i, t) == UpdateTerm(i, t) /\ UNCHANGED Wholes
+Tallies(i, j) == HandleRequestVoteResponse(i, j) /\ UNCHANGED Wholes
 
 Grants(i, j, m) ==
     /\ AsksFor(m, j) /\ m.to = i /\ m.term = currentTerm[i]
     /\ votedFor[i] \in {Nil, j} /\ UpToDate(i, m.lastLogIndex, m.lastLogTerm)
     /\ votedFor' = [votedFor EXCEPT ![i] = j]
     /\ Send(VoteResponse("RequestVoteResponse", i, j, TRUE))
-    /\ UNCHANGED <<currentTerm, log, snapshot, state, votesGranted, progressVars, committed>>
+    /\ UNCHANGED <<currentTerm, Wholes, state, votesGranted, progressVars, committed>>
 
-Accepts(i, j, m) ==
+\* Log s after it has taken the entries of r from prev + 1 to last, as in RaftLog's AppendEntries.
+Differs(r, s, prev, last) == \E k \in prev + 1 .. last : k <= Len(s) /\ s[k].term # r[k].term
+Taken(r, s, prev, last) ==
+    IF last > Len(s) \/ Differs(r, s, prev, last)
+    THEN SubSeq(s, 1, prev) \o SubSeq(r, prev + 1, last)
+    ELSE s
+MayTake(r, s, prev, last) ==
+    prev <= last /\ last <= Len(r) /\ prev <= Len(s) /\ TermIn(s, prev) = TermIn(r, prev)
+
+SendsAck(i, j, n) ==
+    \E m : Send(m) /\ IsAck(m) /\ m.from = i /\ m.to = j /\ m.term = currentTerm[i] /\ m.matchIndex = n
+
+\* Follower i accepts entries from j. A snapshot counts as all entries from the first one on.
+Accepts(i, j, prev, last) ==
     /\ i # j /\ currentTerm[i] \in 1 .. MaxTerm /\ HasLed(j, currentTerm[i])
-    /\ IsCutFrom(m, written[currentTerm[i]]) /\ LogOk(i, m)
+    /\ MayTake(written[currentTerm[i]], Wholes[i], prev, last)
     /\ state' = [state EXCEPT ![i] = "Follower"] /\ votesGranted' = [votesGranted EXCEPT ![i] = {}]
-    /\ log' = [log EXCEPT ![i] = Merged(i, m)]
-    /\ Send(AppendEntriesResponse(i, j, TRUE, 0, m.prevLogIndex + Len(m.entries), m.round))
-    /\ UNCHANGED <<currentTerm, votedFor, snapshot, progressVars, committed>>
+    /\ Wholes' = [Wholes EXCEPT ![i] = Taken(written[currentTerm[i]], Wholes[i], prev, last)]
+    /\ SendsAck(i, j, last)
+    /\ UNCHANGED <<currentTerm, votedFor, progressVars, committed>>
+Follows(i) == \E j \in Server, prev \in Nat, last \in Nat : Accepts(i, j, prev, last)
 
-Writes(i) == BecomeLeader(i) \/ \E v \in Value : ClientRequest(i, v)
+Grows(i) ==
+    \/ \E e \in Written :
+           e.term = currentTerm[i] /\ Wholes' = [Wholes EXCEPT ![i] = Append(Wholes[i], e)]
+    \/ state[i] # "Leader" /\ Wholes' = [Wholes EXCEPT ![i] = Wholes[i]]
+Writes(i) == (BecomeLeader(i) \/ \E v \in Value : ClientRequest(i, v)) /\ Grows(i)
+
+\* The number of entries that request m declares to be committed.
+CommitIn(m) == IF m.type = "AppendEntriesRequest" THEN m.leaderCommit ELSE m.lastIncludedIndex
+
+Announces(i, m) ==
+    /\ m.term = currentTerm[i] /\ CommitIn(m) \in 0 .. commitIndex[i]
+    /\ m.type = "InstallSnapshotRequest" => \E j \in Server : m = InstallSnapshotRequest(i, j)
+SendsRequest(i) == \E m : Send(m) /\ IsRequest(m) /\ MessageOK(m) /\ Announces(i, m)
+
+\* Leader i may have these values as nextIndex and matchIndex of j.
+Fits(i, j, next, match) ==
+    /\ next \in 1 .. Len(Wholes[i]) + 1 /\ match \in 0 .. Len(Wholes[i])
+    /\ Acked(j, i, currentTerm[i], match)
+Tracks(i, j, next, match) ==
+    /\ Fits(i, j, next, match) /\ nextIndex' = [nextIndex EXCEPT ![i][j] = next]
+    /\ \/ matchIndex' = [matchIndex EXCEPT ![i][j] = match]
+       \/ UNCHANGED matchIndex /\ match = matchIndex[i][j]
+
+\* Leader i sends a request, or handles a response.
+Leads(i) ==
+    /\ state[i] = "Leader"
+    /\ UNCHANGED msgs \/ SendsRequest(i)
+    /\ UNCHANGED progressVars \/ \E j \in Server : \E next, match : Tracks(i, j, next, match)
+    /\ UNCHANGED <<currentTerm, votedFor, Wholes, state, votesGranted, committed>>
+
+MayAdvance(i, n) ==
+    /\ state[i] = "Leader" /\ n \in 1 .. Len(Wholes[i]) /\ Wholes[i][n].term = currentTerm[i]
+    /\ IsMajority(Agree(i, n), InitVoters)
+Overwritten(c, r, n) == SubSeq(r, 1, n) \o SubSeq(c, n + 1, Len(c))
+
+\* Leader i commits its first n entries.
+Advances(i, n) ==
+    /\ MayAdvance(i, n) /\ CommittedOK'
+    /\ EntriesOf(committed') = Overwritten(EntriesOf(committed), Wholes[i], n)
+    /\ UNCHANGED <<currentTerm, votedFor, Wholes, state, votesGranted, progressVars, msgs>>
 
 CoreStep(i) ==
-    \/ Quiet(i) \/ Stands(i) \/ Writes(i) \/ AdvanceCommitIndex(i)
-    \/ \E t \in 1 .. MaxTerm : UpdateTerm(i, t)
-    \/ \E j \in Server :
-           HandleRequestVoteResponse(i, j) \/ AppendEntries(i, j)
-           \/ HandleAppendEntriesResponse(i, j)
-    \/ \E j \in Server, m \in msgs : Grants(i, j, m) \/ Accepts(i, j, m)
-
-LEMMA StepIsCore == ASSUME Inv, PlainLogs, [Next]_vars PROVE \E i \in Server : CoreStep(i)
-<1> USE DEF SendsNoise, IsNoise, IsWellFormed
-<1>1. ASSUME NEW i \in Server,
-             Timeout(i) \/ BecomeCandidate(i) \/ \E j \in Server : HandleTimeoutNowRequest(i, j)
-      PROVE Quiet(i) \/ Stands(i)
-  BY <1>1 DEF Timeout, BecomeCandidate, HandleTimeoutNowRequest, Quiet, Stands, ServersOK,
-              CandidatesInv, VoteRequest
-<1>2. ASSUME NEW i \in Server, NEW j \in Server, HandleRequestVoteRequest(i, j),
-             ~ \E m \in msgs : Grants(i, j, m)
-      PROVE Quiet(i)
-  <2>1. \A m \in msgs : m.type = "RequestVoteRequest" => AsksFor(m, m.candidateId)
-    BY DEF MessagesInv, MessageOK
-  <2>2. votedFor' = [votedFor EXCEPT ![i] = votedFor[i]]
-        /\ Send(VoteResponse("RequestVoteResponse", i, j, FALSE))
-    BY <1>2, <2>1 DEF HandleRequestVoteRequest, Grants
-  <2> QED BY <1>2, <2>2 DEF HandleRequestVoteRequest, Quiet, ServersOK, VoteResponse
-<1>3. ASSUME NEW i \in Server, NEW j \in Server, HandleAppendEntriesRequest(i, j),
-             ~ \E m \in msgs : Accepts(i, j, m)
-      PROVE Quiet(i)
-  <2>1. \A m \in msgs : m.type = "AppendEntriesRequest" =>
-            m.prevLogIndex \in Nat
-            /\ Min2(m.prevLogIndex - 1, LastIndex(i)) \in -1 .. m.prevLogIndex
-    BY DEF MessagesInv, MessageOK, IsCutFrom, Min2, PlainLogs
-  <2>2. /\ \E prev, match \in Int :
-               \E round : match <= prev
-               /\ Send(AppendEntriesResponse(i, j, FALSE, prev, match, round))
-        /\ UNCHANGED <<durableVars, committed, progressVars>>
-        /\ \/ UNCHANGED <<state, votesGranted>>
-           \/ state' = [state EXCEPT ![i] = "Follower"]
-              /\ votesGranted' = [votesGranted EXCEPT ![i] = {}]
-    BY <1>3, <2>1 DEF HandleAppendEntriesRequest, Accepts, MessagesInv, MessageOK, ServersOK
-  <2> QED BY <2>2 DEF Quiet, ServersOK, AppendEntriesResponse
-<1>4. ASSUME NEW i \in Server,
-             AnswerReads(i) \/ \E j \in Server :
-                 HandleRequestPreVoteRequest(i, j) \/ SendTimeoutNow(i, j)
-      PROVE Quiet(i)
-  BY <1>4 DEF Quiet, ServersOK, AnswerReads, HandleRequestPreVoteRequest, SendTimeoutNow,
-              ReadResponse, VoteResponse, TimeoutNowRequest
-<1>5. ASSUME NEW i \in Server,
-             \/ ForgetLeader(i) \/ Apply(i) \/ StartReadRound(i) \/ Retire(i) \/ AbortTransfer(i)
-             \/ Restart(i)
-             \/ \E r \in Read : ClientRead(i, r)
-             \/ \E heard \in SUBSET Server : LoseQuorum(i, heard)
-             \/ \E j \in Server : HandleRequestPreVoteResponse(i, j) \/ TransferLeadership(i, j)
-      PROVE Quiet(i)
-  BY <1>5 DEF Quiet, ServersOK, ForgetLeader, Apply, StartReadRound, Retire, AbortTransfer, Restart,
-              ClientRead, LoseQuorum, HandleRequestPreVoteResponse, TransferLeadership
-<1>6. \A i, j \in Server : /\ ~ TakeSnapshot(i) /\ ~ InstallSnapshot(i, j)
-                           /\ ~ HandleInstallSnapshotRequest(i, j)
-                           /\ ~ HandleInstallSnapshotResponse(i, j)
-  BY CoreAssumption DEF TakeSnapshot, InstallSnapshot, HandleInstallSnapshotRequest,
-              HandleInstallSnapshotResponse, ProgressInv, PlainLogs, MessagesInv, MessageOK
-<1>7. UNCHANGED vars => \E i \in Server : Quiet(i) BY BoundsAssumption DEF vars, Quiet, ServersOK
-<1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>7, MembersAreFixed
-        DEF Next, CoreStep, Writes, AddLearner, AddServer, RemoveServer, ChangeVoters, LeaveJoint
+    \/ Quiet(i) \/ Stands(i) \/ Writes(i) \/ Leads(i) \/ Follows(i)
+    \/ \E n \in Nat : Advances(i, n)
+    \/ \E t \in 1 .. MaxTerm : Adopts(i, t)
+    \/ \E j \in Server : Tallies(i, j)
+    \/ \E j \in Server, m \in msgs : Grants(i, j, m)
 
 -----------------------------------------------------------------------------
 \* The effects of a step of server i
 
 Remembers ==
     \/ written' = [t \in 1 .. MaxTerm |-> IF Leading(t)' = {} THEN written[t] ELSE Led(t)']
-    \/ UNCHANGED <<currentTerm, state, log, written>>
+    \/ UNCHANGED <<currentTerm, state, Wholes, written>>
 
 InStep(i) ==
-    /\ Inv /\ PlainLogs /\ CoreStep(i) /\ Remembers
-    /\ \A k \in Server : currentTerm[k] \in Terms /\ Len(log[k]) \in Nat
+    /\ Inv /\ WholeLogs /\ FixedVoters /\ CoreStep(i) /\ Remembers
+    /\ \A k \in Server : currentTerm[k] \in Terms /\ Len(Wholes[k]) \in Nat
     /\ \A t \in 1 .. MaxTerm : Len(written[t]) \in Nat
 
 USE DEF InStep
@@ -278,21 +251,18 @@ LEMMA MessageEffect ==
     ASSUME NEW i \in Server, InStep(i)
     PROVE /\ msgs \subseteq msgs'
           /\ SendsNoise => SameGrants /\ SameAcks
-          /\ Stands(i) \/ (\E j \in Server : AppendEntries(i, j)) => SameGrants /\ SameAcks
-          /\ \/ SendsNoise \/ Stands(i)
-             \/ \E j \in Server :
-                    AppendEntries(i, j) \/ \E m \in msgs : Grants(i, j, m) \/ Accepts(i, j, m)
-<1>1. \/ SendsNoise \/ Stands(i)
-      \/ \E j \in Server :
-             AppendEntries(i, j) \/ \E m \in msgs : Grants(i, j, m) \/ Accepts(i, j, m)
-  BY DEF CoreStep, SendsNoise, Quiet, Writes, BecomeLeader, ClientRequest, AdvanceCommitIndex,
-         UpdateTerm, HandleRequestVoteResponse, HandleAppendEntriesResponse
-<1>2. msgs \subseteq msgs' BY <1>1 DEF SendsNoise, Stands, StartElection, AppendEntries, Grants,
-            Accepts
-<1>3. SendsNoise \/ Stands(i) \/ (\E j \in Server : AppendEntries(i, j))
+          /\ Stands(i) \/ SendsRequest(i) => SameGrants /\ SameAcks
+          /\ \/ SendsNoise \/ Stands(i) \/ SendsRequest(i) \/ Follows(i)
+             \/ \E j \in Server, m \in msgs : Grants(i, j, m)
+<1>1. \/ SendsNoise \/ Stands(i) \/ SendsRequest(i) \/ Follows(i)
+      \/ \E j \in Server, m \in msgs : Grants(i, j, m)
+  BY DEF CoreStep, SendsNoise, Quiet, Writes, BecomeLeader, ClientRequest, Advances, Adopts,
+         UpdateTerm, Tallies, HandleRequestVoteResponse, Leads
+<1>2. msgs \subseteq msgs'
+  BY <1>1 DEF SendsNoise, Stands, StartElection, SendsRequest, Grants, Follows, Accepts, SendsAck
+<1>3. SendsNoise \/ Stands(i) \/ SendsRequest(i)
           => \A m \in msgs' : IsGrant(m) \/ IsAck(m) => m \in msgs
-  BY DEF SendsNoise, IsNoise, Stands, StartElection, VoteRequest, AppendEntries,
-         AppendEntriesRequest
+  BY DEF SendsNoise, IsNoise, Stands, StartElection, VoteRequest, SendsRequest
 <1>4. (\A m \in msgs' : IsGrant(m) \/ IsAck(m) => m \in msgs) => SameGrants /\ SameAcks
   BY <1>2 DEF SameGrants, SameAcks, Granted, Acked
 <1> QED BY <1>1, <1>2, <1>3, <1>4
@@ -307,14 +277,14 @@ LEMMA GrantEffect ==
 <1> QED BY <1>1 DEF SameAcks, Acked, Granted
 
 LEMMA AckEffect ==
-    ASSUME NEW i, NEW j, NEW m, Accepts(i, j, m)
+    ASSUME NEW i, NEW j, NEW prev, NEW last, Accepts(i, j, prev, last)
     PROVE /\ SameGrants
           /\ \A a, b, t, n : Acked(a, b, t, n)' <=>
               Acked(a, b, t, n)
-              \/ (a = i /\ b = j /\ t = currentTerm[i] /\ n = m.prevLogIndex + Len(m.entries))
+              \/ (a = i /\ b = j /\ t = currentTerm[i] /\ n = last)
 <1>1. PICK r : /\ Send(r) /\ IsAck(r) /\ r.from = i /\ r.to = j /\ r.term = currentTerm[i]
-               /\ r.matchIndex = m.prevLogIndex + Len(m.entries)
-  BY DEF Accepts, AppendEntriesResponse
+               /\ r.matchIndex = last
+  BY DEF Accepts, SendsAck
 <1> QED BY <1>1 DEF SameGrants, Acked, Granted
 
 TermEffect(i) ==
@@ -327,35 +297,47 @@ TermEffect(i) ==
 RoleEffect(i) ==
     \A k \in Server :
         /\ state'[k] = "Candidate" =>
-            log'[k] = log[k] /\ (currentTerm'[k] = currentTerm[k] => state[k] = "Candidate")
+            Wholes'[k] = Wholes[k] /\ (currentTerm'[k] = currentTerm[k] => state[k] = "Candidate")
         /\ state'[k] = "Leader" =>
             currentTerm'[k] = currentTerm[k]
-            /\ ((state[k] = "Leader" /\ log'[k] = log[k]) \/ (k = i /\ Writes(i)))
+            /\ ((state[k] = "Leader" /\ Wholes'[k] = Wholes[k]) \/ (k = i /\ Writes(i)))
 
 LogEffect(i) ==
-    /\ UNCHANGED snapshot
-    /\ UNCHANGED committed \/ AdvanceCommitIndex(i)
-    /\ UNCHANGED log \/ Writes(i) \/ \E j \in Server, m \in msgs : Accepts(i, j, m)
-    /\ \/ UNCHANGED progressVars \/ StopLeading(i) \/ BecomeLeader(i)
-       \/ \E j \in Server : AppendEntries(i, j) \/ HandleAppendEntriesResponse(i, j)
+    /\ UNCHANGED committed \/ CommittedOK'
+    /\ UNCHANGED Wholes \/ Writes(i) \/ Follows(i)
+    /\ UNCHANGED progressVars \/ StopLeading(i) \/ BecomeLeader(i) \/ Leads(i)
 
 LEMMA ServersNext ==
     ASSUME NEW i \in Server, InStep(i)
     PROVE ServersOK' /\ TermEffect(i) /\ RoleEffect(i) /\ LogEffect(i) /\ CandidatesInv'
 <1>1. \A a, b, t : Granted(a, b, t) => Granted(a, b, t)' BY MessageEffect DEF Granted
 <1>2. \A m \in msgs : IsGrant(m) => Granted(m.from, m.to, m.term) BY DEF Granted
-<1> USE DEF CoreStep, Quiet, Stands, StartElection, UpdateTerm, HandleRequestVoteResponse, Grants,
-            Accepts, Writes, BecomeLeader, ClientRequest, AdvanceCommitIndex, AppendEntries,
-            HandleAppendEntriesResponse
-<1>3. ServersOK' BY ONLY CoreStep(i), ServersOK, Constants DEF ServersOK, MayStand
-<1>4. TermEffect(i) BY ONLY CoreStep(i), ServersOK DEF ServersOK, TermEffect
-<1>5. RoleEffect(i)
-  BY ONLY CoreStep(i), ServersOK, LogsOK, Constants DEF ServersOK, LogsOK, RoleEffect
-<1>6. LogEffect(i) BY ONLY CoreStep(i) DEF LogEffect
-<1>7. CandidatesInv'
-  BY ONLY <1>1, <1>2, CoreStep(i), ServersOK, CandidatesInv, Constants
-  DEF ServersOK, CandidatesInv, MayStand
-<1> QED BY ONLY <1>3, <1>4, <1>5, <1>6, <1>7
+<1> DEFINE Goal == ServersOK' /\ TermEffect(i) /\ RoleEffect(i) /\ CandidatesInv'
+<1>3. LogEffect(i)
+  BY DEF LogEffect, CoreStep, Quiet, Stands, StartElection, Adopts, UpdateTerm, Tallies, Grants,
+         HandleRequestVoteResponse, Follows, Accepts, Writes, BecomeLeader, ClientRequest, Advances,
+         Leads
+<1> SUFFICES Goal BY <1>3
+<1>4. CoreStep(i) OBVIOUS
+<1> ServersOK /\ CandidatesInv /\ DOMAIN Wholes = Server BY DEF LogsOK
+<1> HIDE DEF InStep
+<1> USE <1>1 DEF ServersOK, TermEffect, RoleEffect, CandidatesInv, MayStand
+<1>5. CASE Quiet(i) BY <1>5 DEF Quiet
+<1>6. CASE Stands(i) BY <1>6 DEF Stands, StartElection
+<1>7. CASE Writes(i)
+  <2>1. \A k \in Server \ {i} : Wholes'[k] = Wholes[k] BY <1>7 DEF Writes, Grows
+  <2> QED BY <1>7, <2>1 DEF Writes, BecomeLeader, ClientRequest
+<1>8. CASE Leads(i) \/ \E n \in Nat : Advances(i, n) BY <1>8 DEF Leads, Advances
+<1>9. CASE Follows(i) BY <1>9 DEF Follows, Accepts
+<1>10. CASE \E t \in 1 .. MaxTerm : Adopts(i, t) BY <1>10 DEF Adopts, UpdateTerm
+<1>11. CASE \E j \in Server : Tallies(i, j) BY <1>2, <1>11 DEF Tallies, HandleRequestVoteResponse
+<1>12. CASE \E j \in Server, m \in msgs : Grants(i, j, m)
+  <2>1. PICK j \in Server : /\ votedFor[i] \in {Nil, j} /\ votedFor' = [votedFor EXCEPT ![i] = j]
+                            /\ UNCHANGED <<currentTerm, Wholes, state, votesGranted>>
+    BY <1>12 DEF Grants
+  <2> QED BY <1>12, <2>1
+<1> HIDE DEF Goal, ServersOK, TermEffect, RoleEffect, CandidatesInv, MayStand
+<1> QED BY <1>4, <1>5, <1>6, <1>7, <1>8, <1>9, <1>10, <1>11, <1>12 DEF CoreStep
 
 -----------------------------------------------------------------------------
 \* Every step keeps Inv
@@ -370,7 +352,7 @@ LEMMA VotesNext ==
     BY <2>1 DEF Grants, AsksFor, ServersOK
   <2> QED BY <2>1, <2>2, GrantEffect DEF VotesInv, Backs, Pledged, ServersOK
 <1>2. CASE ~ \E j \in Server, m \in msgs : Grants(i, j, m)
-  <2>1. SameGrants BY <1>2, MessageEffect, AckEffect
+  <2>1. SameGrants BY <1>2, MessageEffect, AckEffect DEF Follows
   <2>2. ServersOK' /\ TermEffect(i) BY ServersNext
   <2>3. \A a, b \in Server, t \in Terms : /\ Pledged(a, b, t) => Pledged(a, b, t)'
                                           /\ t <= currentTerm[a] => t <= currentTerm'[a]
@@ -403,7 +385,7 @@ LEMMA NewLeader ==
     ASSUME NEW i \in Server, InStep(i), BecomeLeader(i)
     PROVE HasWon(i, currentTerm[i]) /\ \A k \in Server : ~ HasLed(k, currentTerm[i])
 <1>1. state[i] = "Candidate" /\ IsMajority(votesGranted[i], InitVoters)
-  BY MembersAreFixed DEF BecomeLeader
+  BY DEF FixedVoters, BecomeLeader
 <1>2. \A j \in votesGranted[i] : Backs(j, i, currentTerm[i])
   BY <1>1 DEF CandidatesInv, VotesInv, Backs, Pledged, ServersOK
 <1>3. HasWon(i, currentTerm[i]) BY <1>1, <1>2, MajorityGrows DEF HasWon
@@ -417,27 +399,24 @@ LEMMA WriteEffect ==
     PROVE /\ currentTerm[i] \in 1 .. MaxTerm /\ state'[i] = "Leader" /\ UNCHANGED currentTerm
           /\ state[i] = "Leader" \/ BecomeLeader(i)
           /\ \E es \in Batches(currentTerm[i]) :
-              /\ es \in Logs /\ log' = [log EXCEPT ![i] = log[i] \o es]
-              /\ Len(log[i]) + Len(es) <= MaxIndex + currentTerm[i]
+              /\ es \in Logs /\ Wholes' = [Wholes EXCEPT ![i] = Wholes[i] \o es]
+              /\ Len(Wholes[i]) + Len(es) <= MaxIndex + currentTerm[i]
               /\ state[i] = "Leader" => Len(es) = 1
 <1> DEFINE t == currentTerm[i]
 <1>1. t \in 1 .. MaxTerm /\ state'[i] = "Leader" /\ UNCHANGED currentTerm
       /\ (state[i] = "Leader" \/ BecomeLeader(i))
   BY DEF Writes, BecomeLeader, ClientRequest, ServersOK, CandidatesInv, LeadersInv, HasLed
-<1>2. Len(log[i]) + 1 <= MaxIndex + t
-  BY <1>1 DEF Writes, BecomeLeader, ClientRequest, LengthsInv, PlainLogs
-<1>3. \/ \E e \in Written : e.term = t /\ log' = [log EXCEPT ![i] = Append(log[i], e)]
-      \/ state[i] # "Leader" /\ log' = [log EXCEPT ![i] = log[i]]
-  <2>1. /\ NoOpEntry(t) \in Written /\ NoOpEntry(t).term = t
-        /\ \A v \in Value : ValueEntry(t, v) \in Written /\ ValueEntry(t, v).term = t
-    BY <1>1 DEF Written, NoOpEntry, ValueEntry
-  <2> QED BY <2>1 DEF Writes, BecomeLeader, ClientRequest
+<1>2. Len(Wholes[i]) + 1 <= MaxIndex + t
+  BY <1>1 DEF Writes, BecomeLeader, ClientRequest, LengthsInv, WholeLogs
+<1>3. \/ \E e \in Written : e.term = t /\ Wholes' = [Wholes EXCEPT ![i] = Append(Wholes[i], e)]
+      \/ state[i] # "Leader" /\ Wholes' = [Wholes EXCEPT ![i] = Wholes[i]]
+  BY DEF Writes, Grows
 <1>4. ASSUME NEW e \in Written, e.term = t
       PROVE <<e>> \in Batches(t) /\ <<e>> \in Logs /\ Len(<<e>>) = 1
-            /\ Append(log[i], e) = log[i] \o <<e>>
-  BY <1>4 DEF Batches, PlainLogs, Logs
-<1>5. <<>> \in Batches(t) /\ <<>> \in Logs /\ log[i] = log[i] \o <<>>
-  BY DEF Batches, PlainLogs, Logs
+            /\ Append(Wholes[i], e) = Wholes[i] \o <<e>>
+  BY <1>4 DEF Batches, WholeLogs, Logs
+<1>5. <<>> \in Batches(t) /\ <<>> \in Logs /\ Wholes[i] = Wholes[i] \o <<>>
+  BY DEF Batches, WholeLogs, Logs
 <1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5
 
 LEMMA LeadersNext ==
@@ -451,67 +430,57 @@ LEMMA LeadersNext ==
   BY WriteEffect, NewLeader DEF LeadersInv, HasLed
 <1> QED BY <1>1, <1>2, <1>3 DEF LeadersInv, HasLed, TermEffect, RoleEffect, ServersOK
 
-LEMMA MergedIs ==
-    ASSUME PlainLogs, NEW i \in Server, NEW m, NEW r \in Logs, IsCutFrom(m, r), LogOk(i, m)
-    PROVE LET prev == m.prevLogIndex
-              last == prev + Len(m.entries)
-          IN  /\ Merged(i, m) = IF Conflict(i, m) \/ last > Len(log[i])
-                                THEN SubSeq(log[i], 1, prev) \o SubSeq(r, prev + 1, last)
-                                ELSE log[i]
-              /\ Merged(i, m) \in Logs /\ (Merged(i, m) = log[i] \/ Len(Merged(i, m)) <= Len(r))
-<1> DEFINE prev == m.prevLogIndex  last == prev + Len(m.entries)
-<1>1. prev \in 0 .. Len(log[i]) /\ last \in prev .. Len(r) /\ log[i] \in Logs /\ Base(i) = 0
-      /\ LastIndex(i) = Len(log[i])
-  BY DEF IsCutFrom, LogOk, PlainLogs, Logs
-<1>2. SubSeq(m.entries, 1, Len(m.entries)) = SubSeq(r, prev + 1, last) BY DEF IsCutFrom, Logs
-<1>3. LET s == SubSeq(log[i], 1, prev) \o SubSeq(r, prev + 1, last) IN s \in Logs
-      /\ Len(s) <= Len(r)
-  BY <1>1 DEF Logs
-<1>4. Max2(0, Base(i) - prev) + 1 = 1 /\ prev - Base(i) = prev BY <1>1 DEF Max2
-<1> QED BY <1>1, <1>2, <1>3, <1>4 DEF Merged
+LEMMA TakenIs ==
+    ASSUME NEW r \in Logs, NEW s \in Logs, NEW prev \in Nat, NEW last \in Nat,
+           MayTake(r, s, prev, last), NEW x, x = Taken(r, s, prev, last)
+    PROVE x \in Logs /\ (x = s \/ Len(x) <= Len(r))
+  BY DEF MayTake, Taken, Logs
 
 LEMMA LogsNext ==
     ASSUME NEW i \in Server, InStep(i)
-    PROVE LogsOK' /\ LengthsInv' /\ (Writes(i) => SameUpTo(log[i], log'[i], Len(log[i])))
+    PROVE LogsOK' /\ LengthsInv' /\ (Writes(i) => SameUpTo(Wholes[i], Wholes'[i], Len(Wholes[i])))
 <1> DEFINE Replaced == \E r \in Logs :
-        log' = [log EXCEPT ![i] = r] /\ Len(r) <= MaxIndex + currentTerm[i]
+        Wholes' = [Wholes EXCEPT ![i] = r] /\ Len(r) <= MaxIndex + currentTerm[i]
 <1>1. ServersOK' /\ TermEffect(i) /\ RoleEffect(i) /\ LogEffect(i) BY ServersNext
-<1>2. ASSUME Writes(i) PROVE Replaced /\ SameUpTo(log[i], log'[i], Len(log[i]))
+<1>2. ASSUME Writes(i) PROVE Replaced /\ SameUpTo(Wholes[i], Wholes'[i], Len(Wholes[i]))
   <2>1. PICK es \in Logs :
-            log' = [log EXCEPT ![i] = log[i] \o es]
-            /\ Len(log[i]) + Len(es) <= MaxIndex + currentTerm[i]
+            Wholes' = [Wholes EXCEPT ![i] = Wholes[i] \o es]
+            /\ Len(Wholes[i]) + Len(es) <= MaxIndex + currentTerm[i]
     BY <1>2, WriteEffect
   <2> QED BY <2>1 DEF LogsOK, Logs, SameUpTo
-<1>3. ASSUME NEW j \in Server, NEW m \in msgs, Accepts(i, j, m) PROVE Replaced
-  <2>1. PICK r \in Logs : IsCutFrom(m, r) /\ LogOk(i, m) /\ Len(r) <= MaxIndex + currentTerm[i]
+<1>3. ASSUME NEW j \in Server, NEW prev \in Nat, NEW last \in Nat, Accepts(i, j, prev, last)
+      PROVE Replaced
+  <2>1. PICK r \in Logs : /\ MayTake(r, Wholes[i], prev, last) /\ Len(r) <= MaxIndex + currentTerm[i]
+                          /\ Wholes' = [Wholes EXCEPT ![i] = Taken(r, Wholes[i], prev, last)]
     BY <1>3 DEF Accepts, WrittenInv
-  <2>2. Merged(i, m) \in Logs /\ (Merged(i, m) = log[i] \/ Len(Merged(i, m)) <= Len(r))
-    BY <2>1, MergedIs
-  <2> QED BY <1>3, <2>1, <2>2 DEF Accepts, LengthsInv, Logs
-<1>4. UNCHANGED snapshot /\ (UNCHANGED log \/ Replaced) BY <1>1, <1>2, <1>3 DEF LogEffect
-<1>5. LogsOK' /\ \A k \in Server : log'[k] = log[k] \/ Len(log'[k]) <= MaxIndex + currentTerm[k]
+  <2>2. PICK x \in Logs : x = Taken(r, Wholes[i], prev, last) /\ (x = Wholes[i] \/ Len(x) <= Len(r))
+    BY <2>1, TakenIs DEF WholeLogs
+  <2> QED BY <2>1, <2>2 DEF LengthsInv, Logs
+<1>4. UNCHANGED Wholes \/ Replaced BY <1>1, <1>2, <1>3 DEF LogEffect, Follows
+<1>5. /\ LogsOK'
+      /\ \A k \in Server : Wholes'[k] = Wholes[k] \/ Len(Wholes'[k]) <= MaxIndex + currentTerm[k]
   BY <1>4 DEF LogsOK
 <1>6. LengthsInv'
-  <2>1. \A k \in Server : Len(log'[k]) \in Nat BY <1>5 DEF LogsOK, Logs
+  <2>1. \A k \in Server : Len(Wholes'[k]) \in Nat BY <1>5 DEF LogsOK, Logs
   <2>2. \A k \in Server : currentTerm'[k] \in Nat /\ currentTerm[k] <= currentTerm'[k]
     BY <1>1 DEF TermEffect, ServersOK
-  <2>3. \A k \in Server : state'[k] = "Candidate" => Len(log'[k]) < MaxIndex + currentTerm'[k]
+  <2>3. \A k \in Server : state'[k] = "Candidate" => Len(Wholes'[k]) < MaxIndex + currentTerm'[k]
     BY <1>1, <2>2 DEF LengthsInv, RoleEffect
-  <2>4. \A k \in Server : Len(log'[k]) <= MaxIndex + currentTerm[k] BY <1>5 DEF LengthsInv
+  <2>4. \A k \in Server : Len(Wholes'[k]) <= MaxIndex + currentTerm[k] BY <1>5 DEF LengthsInv
   <2> QED BY <2>1, <2>2, <2>3, <2>4 DEF LengthsInv
 <1> QED BY <1>2, <1>5, <1>6
 
 LEMMA WrittenNext ==
     ASSUME NEW i \in Server, InStep(i)
     PROVE /\ WrittenInv'
-          /\ written' = IF Writes(i) THEN [written EXCEPT ![currentTerm[i]] = log'[i]] ELSE written
-<1>1. ServersOK' /\ RoleEffect(i) /\ LeadersInv' /\ OneWinner' /\ PlainLogs' /\ LengthsInv'
-  BY ServersNext, LeadersNext, VotesNext, WinnerStaysUnique, LogsNext, LogsStayPlain
-<1>2. ASSUME NEW k \in Server, state'[k] = "Leader" PROVE written'[currentTerm'[k]] = log'[k]
+          /\ written' = IF Writes(i) THEN [written EXCEPT ![currentTerm[i]] = Wholes'[i]] ELSE written
+<1>1. ServersOK' /\ RoleEffect(i) /\ LeadersInv' /\ OneWinner' /\ LogsOK' /\ LengthsInv'
+  BY ServersNext, LeadersNext, VotesNext, WinnerStaysUnique, LogsNext
+<1>2. ASSUME NEW k \in Server, state'[k] = "Leader" PROVE written'[currentTerm'[k]] = Wholes'[k]
   <2>1. PICK t \in 1 .. MaxTerm : t = currentTerm'[k]
     BY <1>1, <1>2 DEF LeadersInv, HasLed, ServersOK
   <2>2. Leading(t)' = {k} BY <1>1, <1>2, <2>1 DEF Leading, LeadersInv, HasLed, OneWinner
-  <2>3. Led(t)' = log'[k] BY <1>1, <2>2 DEF Led, PlainLogs
+  <2>3. Led(t)' = Wholes'[k] BY <2>2 DEF Led, Wholes
   <2> QED BY <1>2, <2>1, <2>2, <2>3 DEF Remembers, WrittenInv
 <1>3. \A t \in 1 .. MaxTerm :
           written'[t] = written[t] \/ \E k \in Server : state'[k] = "Leader" /\ currentTerm'[k] = t
@@ -519,32 +488,13 @@ LEMMA WrittenNext ==
 <1>4. written' = [t \in 1 .. MaxTerm |-> written'[t]] BY DEF Remembers, WrittenInv
 <1>5. Writes(i) => state'[i] = "Leader" /\ UNCHANGED currentTerm BY WriteEffect
 <1>6. \A t \in 1 .. MaxTerm :
-          written'[t] = IF Writes(i) /\ t = currentTerm[i] THEN log'[i] ELSE written[t]
+          written'[t] = IF Writes(i) /\ t = currentTerm[i] THEN Wholes'[i] ELSE written[t]
   BY <1>1, <1>2, <1>3, <1>5 DEF RoleEffect, WrittenInv
-<1>7. WrittenInv' BY <1>1, <1>2, <1>4, <1>5, <1>6 DEF WrittenInv, PlainLogs, LengthsInv
-<1>8. Writes(i) => written' = [written EXCEPT ![currentTerm[i]] = log'[i]]
+<1>7. WrittenInv' BY <1>1, <1>2, <1>4, <1>5, <1>6 DEF WrittenInv, LogsOK, LengthsInv
+<1>8. Writes(i) => written' = [written EXCEPT ![currentTerm[i]] = Wholes'[i]]
   BY <1>6, <1>7 DEF WrittenInv
 <1>9. ~ Writes(i) => written' = written BY <1>6, <1>7 DEF WrittenInv
 <1> QED BY <1>7, <1>8, <1>9
-
-LEMMA RequestEffect ==
-    ASSUME NEW i \in Server, InStep(i), NEW j \in Server, AppendEntries(i, j)
-    PROVE /\ \E m : Send(m) /\ MessageOK(m)
-          /\ \E next \in 1 .. Len(log[i]) + 1 : nextIndex' = [nextIndex EXCEPT ![i][j] = next]
-<1>1. PICK next \in 1 .. Len(log[i]) + 1 : next = nextIndex[i][j] /\ next - Base(i) = next
-  BY DEF AppendEntries, ProgressInv, PlainLogs
-<1>2. PICK n \in Lengths(i, j) :
-          /\ Send(AppendEntriesRequest(i, j, next - 1, SubSeq(log[i], next, next + n - 1)))
-          /\ nextIndex' = [nextIndex EXCEPT ![i][j] = IF IsPipelined(i, j) THEN next + n ELSE next]
-  BY <1>1 DEF AppendEntries
-<1>3. n \in Nat /\ next + n - 1 <= Len(log[i]) BY <1>1 DEF Lengths, Min2, PlainLogs
-<1> DEFINE m == AppendEntriesRequest(i, j, next - 1, SubSeq(log[i], next, next + n - 1))
-<1>4. IsCutFrom(m, log[i]) BY <1>3 DEF IsCutFrom, AppendEntriesRequest, PlainLogs, Logs
-<1>5. i # j /\ HasLed(i, currentTerm[i]) /\ currentTerm[i] \in 1 .. MaxTerm
-      /\ written[currentTerm[i]] = log[i]
-  BY DEF AppendEntries, LeadersInv, HasLed, ServersOK, WrittenInv
-<1>6. MessageOK(m) BY <1>4, <1>5 DEF MessageOK, IsWellFormed, AppendEntriesRequest
-<1> QED BY <1>2, <1>3, <1>6
 
 LEMMA MessagesNext == ASSUME NEW i \in Server, InStep(i) PROVE MessagesInv'
 <1>1. ASSUME NEW m, MessageOK(m) PROVE MessageOK(m)'
@@ -564,37 +514,38 @@ LEMMA MessagesNext == ASSUME NEW i \in Server, InStep(i) PROVE MessagesInv'
   BY <1>1 DEF MessagesInv
 <1>2. CASE SendsNoise BY <1>2 DEF SendsNoise, IsNoise, MessageOK
 <1>3. ASSUME Stands(i) PROVE MessageOK(m)'
-  BY <1>3 DEF Stands, StartElection, VoteRequest, MessageOK, IsWellFormed, AsksFor, ServersOK,
-              PlainLogs, LastTerm
-<1>4. ASSUME NEW j \in Server, NEW n \in msgs, Grants(i, j, n) \/ Accepts(i, j, n)
-      PROVE MessageOK(m)
-  BY <1>4 DEF Grants, Accepts, VoteResponse, AppendEntriesResponse, MessageOK, IsWellFormed,
-              IsCutFrom, Logs
-<1> QED BY <1>2, <1>3, <1>4, MessageEffect, RequestEffect
+  <2>1. PICK j : j # i /\ m = VoteRequest("RequestVoteRequest", i, j) BY <1>3 DEF Stands, StartElection
+  <2>2. currentTerm'[i] = currentTerm[i] + 1 /\ UNCHANGED Wholes
+    BY <1>3 DEF Stands, StartElection, ServersOK
+  <2>3. m.type = "RequestVoteRequest" /\ AsksFor(m, m.candidateId)'
+    BY <2>1, <2>2 DEF VoteRequest, AsksFor, WholeLogs
+  <2> QED BY <2>3 DEF MessageOK, IsWellFormed
+<1>4. ASSUME NEW j \in Server, NEW n \in msgs, Grants(i, j, n) PROVE MessageOK(m)
+  <2>1. m.type = "RequestVoteResponse" BY <1>4 DEF Grants, VoteResponse
+  <2> QED BY <2>1 DEF MessageOK, IsWellFormed
+<1>5. Follows(i) => MessageOK(m) BY DEF Follows, Accepts, SendsAck, MayTake, MessageOK, IsWellFormed
+<1> QED BY <1>2, <1>3, <1>4, <1>5, MessageEffect DEF SendsRequest
 
 LEMMA ProgressNext == ASSUME NEW i \in Server, InStep(i) PROVE ProgressInv'
-<1> DEFINE Fits(k, j, next, match) ==
-               next \in 1 .. Len(log[k]) + 1 /\ match \in 0 .. Len(log[k])
-               /\ Acked(j, k, currentTerm[k], match)
-           Goal == /\ nextIndex' \in [Server -> [Server -> Nat]]
-           /\ matchIndex' \in [Server -> [Server -> Nat]]
+<1> DEFINE Goal == /\ nextIndex' \in [Server -> [Server -> Nat]]
+                   /\ matchIndex' \in [Server -> [Server -> Nat]]
                    /\ \A k, j \in Server :
                        state[k] = "Leader" \/ (k = i /\ BecomeLeader(i)) =>
                            Fits(k, j, nextIndex'[k][j], matchIndex'[k][j])
 <1>1. SUFFICES Goal
   <2>1. \A j, k, t, n : Acked(j, k, t, n) => Acked(j, k, t, n)' BY MessageEffect DEF Acked
   <2>2. \A k \in Server : state'[k] = "Leader" =>
-            /\ currentTerm'[k] = currentTerm[k] /\ Len(log[k]) <= Len(log'[k])
+            /\ currentTerm'[k] = currentTerm[k] /\ Len(Wholes[k]) <= Len(Wholes'[k])
             /\ state[k] = "Leader" \/ (k = i /\ BecomeLeader(i))
     BY ServersNext, LogsNext DEF RoleEffect, SameUpTo, Writes, ClientRequest
-  <2>3. \A k \in Server : Len(log'[k]) \in Nat BY LogsNext DEF LogsOK, Logs
-  <2> QED BY <1>1, <2>1, <2>2, <2>3 DEF ProgressInv
+  <2>3. \A k \in Server : Len(Wholes'[k]) \in Nat BY LogsNext DEF LogsOK, Logs
+  <2> QED BY <1>1, <2>1, <2>2, <2>3 DEF ProgressInv, Fits
 <1>2. \A j : Fits(i, j, 1, 0) /\ Fits(i, j, LastIndex(i) + 1, 0) /\ LastIndex(i) + 1 \in Nat
-  BY DEF PlainLogs, Acked
+  BY DEF WholeLogs, Acked, Fits
 <1>3. /\ nextIndex \in [Server -> [Server -> Nat]] /\ matchIndex \in [Server -> [Server -> Nat]]
       /\ \A k, j \in Server : state[k] = "Leader" => Fits(k, j, nextIndex[k][j], matchIndex[k][j])
-  BY DEF ProgressInv
-<1> HIDE DEF Fits, InStep
+  BY DEF ProgressInv, Fits
+<1> HIDE DEF InStep
 <1>4. CASE BecomeLeader(i)
   <2> DEFINE next == [j \in Server |-> LastIndex(i) + 1]  match == [j \in Server |-> 0]
   <2>1. nextIndex' = [nextIndex EXCEPT ![i] = next]
@@ -606,96 +557,21 @@ LEMMA ProgressNext == ASSUME NEW i \in Server, InStep(i) PROVE ProgressInv'
   <2> QED BY <1>3, <2>1, <2>2, <2>3
 <1>5. CASE ~ BecomeLeader(i) /\ (UNCHANGED progressVars \/ StopLeading(i))
   BY <1>2, <1>3, <1>5 DEF StopLeading
-<1>6. ASSUME NEW j \in Server, AppendEntries(i, j) \/ HandleAppendEntriesResponse(i, j) PROVE Goal
-  <2>1. state[i] = "Leader" BY <1>6 DEF AppendEntries, HandleAppendEntriesResponse
-  <2>2. Fits(i, j, nextIndex[i][j], matchIndex[i][j]) /\ Len(log[i]) \in Nat
-    BY <1>3, <2>1 DEF InStep
-  <2> DEFINE Sets(next, match) ==
-          /\ Fits(i, j, next, match) /\ nextIndex' = [nextIndex EXCEPT ![i][j] = next]
-          /\ \/ matchIndex' = [matchIndex EXCEPT ![i][j] = match]
-             \/ UNCHANGED matchIndex /\ match = matchIndex[i][j]
-  <2>3. ASSUME NEW next, NEW match, Sets(next, match) PROVE Goal
-    <3>1. next \in Nat /\ match \in Nat BY <2>2, <2>3 DEF Fits
-    <3> DEFINE Updates(f, g, x) ==
-            /\ g \in [Server -> [Server -> Nat]]
-            /\ \A a, b \in Server : g[a][b] = IF a = i /\ b = j THEN x ELSE f[a][b]
-    <3>2. ASSUME NEW f \in [Server -> [Server -> Nat]], NEW x \in Nat
-          PROVE Updates(f, [f EXCEPT ![i][j] = x], x) /\ Updates(f, f, f[i][j])
-      OBVIOUS
-    <3>3. Updates(nextIndex, nextIndex', next) /\ Updates(matchIndex, matchIndex', match)
-      <4> HIDE DEF Updates
-      <4> QED BY <1>3, <2>3, <3>1, <3>2
-    <3>4. Fits(i, j, next, match) BY <2>3
-    <3> QED BY <1>3, <2>1, <3>3, <3>4
-  <2>4. AppendEntries(i, j) => \E next : Sets(next, matchIndex[i][j])
-    <3>1. AppendEntries(i, j) => UNCHANGED matchIndex BY DEF AppendEntries
-    <3> QED BY <2>2, <3>1, RequestEffect DEF Fits
-  <2> DEFINE Answers(m) == m.type = "AppendEntriesResponse" /\ m.to = i /\ m.from = j
-      /\ m.term = currentTerm[i]
-  <2>5. ASSUME NEW m \in msgs, Answers(m), m.success
-        PROVE Fits(i, j, Max2(nextIndex[i][j], m.matchIndex + 1), Max2(matchIndex[i][j], m.matchIndex))
-    <3>1. m.matchIndex \in 0 .. Len(log[i]) /\ Acked(j, i, currentTerm[i], m.matchIndex)
-      BY <2>1, <2>5 DEF InStep, MessagesInv, MessageOK, Acked, WrittenInv
-    <3> QED BY <2>2, <3>1 DEF Fits, Max2
-  <2>6. ASSUME NEW m \in msgs, Answers(m), ~ m.success, IsBehind(i, j, m.prevLogIndex)
-        PROVE Fits(i, j, Max2(m.matchIndex, matchIndex[i][j]) + 1, matchIndex[i][j])
-    <3>1. IsWellFormed(m) BY DEF InStep, MessagesInv, MessageOK
-    <3> QED BY <2>2, <2>6, <3>1 DEF Fits, Max2, IsBehind, IsWellFormed
-  <2> HIDE DEF Goal
-  <2> QED BY <1>6, <2>2, <2>3, <2>4, <2>5, <2>6 DEF HandleAppendEntriesResponse
+<1>6. ASSUME state[i] = "Leader", NEW j \in Server, NEW next, NEW match, Tracks(i, j, next, match)
+      PROVE Goal
+  <2>1. next \in Nat /\ match \in Nat /\ Fits(i, j, next, match) BY <1>6 DEF Tracks, Fits, InStep
+  <2> DEFINE Updates(f, g, x) ==
+          /\ g \in [Server -> [Server -> Nat]]
+          /\ \A a, b \in Server : g[a][b] = IF a = i /\ b = j THEN x ELSE f[a][b]
+  <2>2. ASSUME NEW f \in [Server -> [Server -> Nat]], NEW x \in Nat
+        PROVE Updates(f, [f EXCEPT ![i][j] = x], x) /\ Updates(f, f, f[i][j])
+    OBVIOUS
+  <2>3. Updates(nextIndex, nextIndex', next) /\ Updates(matchIndex, matchIndex', match)
+    <3> HIDE DEF Updates
+    <3> QED BY <1>3, <1>6, <2>1, <2>2 DEF Tracks
+  <2> QED BY <1>3, <1>6, <2>1, <2>3
 <1> HIDE DEF Goal
-<1> QED BY <1>4, <1>5, <1>6, ServersNext DEF LogEffect
-
-EntriesOf(c) == [n \in DOMAIN c |-> c[n].entry]
-
-LEMMA EntriesAre ==
-    ASSUME NEW c \in Seq(Records)
-    PROVE /\ EntriesOf(c) \in Seq(Written) /\ Len(EntriesOf(c)) = Len(c)
-          /\ \A k \in 1 .. Len(c) : EntriesOf(c)[k] = c[k].entry
-  BY DEF EntriesOf, Records
-
-LEMMA CommittedByIs ==
-    ASSUME Inv, PlainLogs, NEW i \in Server, NEW n \in 1 .. Len(log[i]), NEW c,
-           c = CommittedBy(i, n)
-    PROVE /\ c \in Seq(Records)
-          /\ EntriesOf(c) = SubSeq(log[i], 1, n) \o SubSeq(EntriesOf(committed), n + 1, Len(EntriesOf(committed)))
-          /\ \A k \in 1 .. Len(committed) : c[k].entry = committed[k].entry => c[k] = committed[k]
-<1> DEFINE s == SubSeq(log[i], 1, n - Base(i))
-           At(k, entry) == IF Base(i) + k <= Len(committed) /\ committed[Base(i) + k].entry = entry
-                           THEN committed[Base(i) + k]
-                           ELSE [entry |-> entry, term |-> currentTerm[i]]
-           r == [k \in 1 .. n |-> At(k, s[k])]
-           Step(f) == [k \in 0 .. Len(s) |-> IF k = 0 THEN <<>> ELSE Append(f[k - 1], At(Len(f[k - 1]) + 1, s[k]))]
-           fold == CHOOSE f : f = Step(f)
-<1> Base(i) = 0 /\ log[i] \in Seq(Written) /\ committed \in Seq(Records)
-  BY DEF PlainLogs, Logs, CommittedOK
-<1>0. Len(s) = n /\ \A k \in 1 .. n : At(k, s[k]) \in Records /\ At(k, s[k]).entry = log[i][k]
-  BY DEF Records, ServersOK
-<1>1. CommittedBy(i, n) = SubSeq(committed, 1, Base(i)) \o fold[Len(s)] \o SubSeq(committed, n + 1, Len(committed))
-  BY Zenon DEF CommittedBy, MapSeq, ApaFoldSeqLeft
-<1> HIDE DEF s, At, r, Step, fold
-<1>2. r \in Seq(Records) /\ Len(r) = Len(s) /\ \A k \in 1 .. Len(s) : r[k] = At(k, s[k])
-  BY <1>0 DEF r
-<1>3. PICK g \in [0 .. Len(r) -> Seq(Records)] : Builds(g, r) BY <1>2, FoldExists
-<1>4. g = Step(g) BY <1>2, <1>3 DEF Step, Builds
-<1>5. fold = Step(fold) BY <1>4, Zenon DEF fold
-<1>6. Appends(fold, r) BY <1>2, <1>5 DEF Step, Appends
-<1>7. SubSeq(committed, 1, Base(i)) \o r = r BY <1>2
-<1>8. c = r \o SubSeq(committed, n + 1, Len(committed)) BY <1>1, <1>2, <1>6, <1>7, FoldComputes
-<1>9. /\ c \in Seq(Records) /\ Len(c) = IF n > Len(committed) THEN n ELSE Len(committed)
-      /\ \A k \in 1 .. Len(c) : c[k].entry = IF k <= n THEN log[i][k] ELSE committed[k].entry
-  BY <1>0, <1>2, <1>8
-<1>10. \A k \in 1 .. Len(committed) : c[k].entry = committed[k].entry => c[k] = committed[k]
-  <2>1. \A k \in 1 .. Len(committed) : c[k] = IF k <= n THEN At(k, s[k]) ELSE committed[k]
-    BY <1>0, <1>2, <1>8
-  <2> QED BY <2>1 DEF At
-<1>11. EntriesOf(c) = SubSeq(log[i], 1, n)
-                      \o SubSeq(EntriesOf(committed), n + 1, Len(EntriesOf(committed)))
-  <2>1. /\ EntriesOf(c) \in Seq(Written) /\ Len(EntriesOf(c)) = Len(c)
-        /\ \A k \in 1 .. Len(c) : EntriesOf(c)[k] = c[k].entry
-    BY <1>9, EntriesAre
-  <2> QED BY <1>9, <2>1, EntriesAre
-<1> QED BY <1>9, <1>10, <1>11, Zenon
+<1> QED BY <1>4, <1>5, <1>6, ServersNext DEF LogEffect, Leads
 
 LEMMA MaxIs ==
     ASSUME NEW S, S # {}, NEW bound \in Nat, \A y \in S : y \in 0 .. bound
@@ -704,30 +580,20 @@ LEMMA MaxIs ==
 <1>2. \E x \in S : \A y \in S : x >= y BY <1>1, HasGreatest
 <1> QED BY <1>2 DEF Max
 
-LEMMA CommitIndexIs ==
-    ASSUME PlainLogs, NEW i \in Server, AdvanceCommitIndex(i)
-    PROVE \E n \in 1 .. Len(log[i]) :
-              /\ n \in Committable(i) /\ committed' = CommittedBy(i, n)
-              /\ commitIndex' = [commitIndex EXCEPT ![i] = n]
-<1>1. Len(log[i]) \in Nat /\ \A n \in Committable(i) : n \in 1 .. Len(log[i])
-  BY DEF Committable, LogIndexes, PlainLogs, Logs
-<1> QED BY <1>1, MaxIs DEF AdvanceCommitIndex
+LEMMA InvNext == ASSUME NEW i \in Server, InStep(i) PROVE Inv'
+<1>1. CommittedOK' BY ServersNext DEF LogEffect, CommittedOK
+<1> QED
+  BY <1>1, ServersNext, VotesNext, LeadersNext, LogsNext, WrittenNext, MessagesNext, ProgressNext
 
-LEMMA StepBegins == Inv /\ [HistoryNext]_varsAndHistory => \E i \in Server : InStep(i)
-<1>1. [HistoryNext]_varsAndHistory => [Next]_vars /\ Remembers
-  BY DEF HistoryNext, varsAndHistory, vars, Remembers
-<1> QED BY <1>1, StepIsCore, LogsArePlain DEF ServersOK, LogsOK, WrittenInv, Logs
-
-THEOREM InvHolds == HistorySpec => []Inv
-<1>1. HistoryInit => Inv
-  BY DEF HistoryInit, Init, ServersOK, LogsOK, VotesInv, CandidatesInv, LeadersInv, LengthsInv,
-         WrittenInv, ProgressInv, MessagesInv, CommittedOK, Granted, Logs
-<1>2. Inv /\ [HistoryNext]_varsAndHistory => Inv'
-  <2> SUFFICES ASSUME NEW i \in Server, InStep(i) PROVE Inv' BY StepBegins
-  <2>1. CommittedOK' BY ServersNext, CommitIndexIs, CommittedByIs DEF LogEffect, CommittedOK
-  <2> QED
-    BY <2>1, ServersNext, VotesNext, LeadersNext, LogsNext, WrittenNext, MessagesNext, ProgressNext
-<1> QED BY <1>1, <1>2, PTL DEF HistorySpec
+LEMMA InvInit == ASSUME HistoryInit PROVE Inv /\ Wholes = [i \in Server |-> <<>>]
+<1>1. ASSUME NEW i \in Server PROVE Whole(i) = <<>>
+  <2>1. Base(i) = 0 /\ log[i] = <<>> BY DEF HistoryInit, Init, Base, NoSnapshot, Snapshot
+  <2>2. [n \in 1 .. Base(i) |-> committed[n].entry] = <<>> BY <2>1
+  <2> QED BY <2>1, <2>2 DEF Whole
+<1>2. Wholes = [i \in Server |-> <<>>] BY <1>1 DEF Wholes
+<1> QED
+  BY <1>2 DEF HistoryInit, Init, ServersOK, LogsOK, VotesInv, CandidatesInv, LeadersInv, LengthsInv,
+              WrittenInv, ProgressInv, MessagesInv, CommittedOK, Granted, Logs
 
 -----------------------------------------------------------------------------
 \* Every step is a step of RaftLog
@@ -736,7 +602,6 @@ THEOREM InvHolds == HistorySpec => []Inv
 Roles == [i \in Server |-> IF state[i] = "PreCandidate" THEN "Follower" ELSE state[i]]
 Voted == [i \in Server |-> votedFor[i] # Nil]
 Ballots == [i \in Server |-> IF state[i] = "Candidate" THEN VotesFor(i) ELSE {}]
-Wholes == [i \in Server |-> Whole(i)]
 Row(i) == [j \in Server |-> IF state[i] = "Leader" THEN HeldBy(j, i) ELSE 0]
 Held == [i \in Server |-> Row(i)]
 
@@ -753,13 +618,12 @@ HeldIs ==
         /\ HeldBy(j, i) \in Nat /\ Acked(j, i, currentTerm[i], HeldBy(j, i))
         /\ \A n \in Nat : Acked(j, i, currentTerm[i], n) => n <= HeldBy(j, i)
 RowsAre == \A i \in Server : state[i] # "Leader" => Row(i) = L!Nothing
-Mapped == Wholes = log /\ VotesAre /\ HeldIs /\ RowsAre
+Mapped == VotesAre /\ HeldIs /\ RowsAre
 
 LEMMA MappingIs == Inv => Mapped
 <1> HAVE Inv
-<1>1. Wholes = log BY LogsArePlain DEF Wholes, PlainLogs, LogsOK
-<1>2. VotesAre /\ RowsAre BY DEF VotesAre, VotesFor, Granted, RowsAre, Row, L!Nothing
-<1>3. HeldIs
+<1>1. VotesAre /\ RowsAre BY DEF VotesAre, VotesFor, Granted, RowsAre, Row, L!Nothing
+<1>2. HeldIs
   <2> USE DEF HeldIs
   <2> TAKE i, j \in Server
   <2> DEFINE S == {0} \cup {m.matchIndex : m \in {r \in msgs :
@@ -768,12 +632,12 @@ LEMMA MappingIs == Inv => Mapped
                       /\ r.type = "AppendEntriesResponse" => r.success}}
   <2>1. HeldBy(j, i) = Max(S) BY Zenon DEF HeldBy
   <2>2. \A n : n \in S <=> Acked(j, i, currentTerm[i], n)
-    BY DEF Acked, MessagesInv, MessageOK, IsWellFormed
+    BY DEF Acked
   <2> HIDE DEF S
   <2>3. 0 \in S /\ MaxIndex + MaxTerm \in Nat /\ \A n \in S : n \in 0 .. MaxIndex + MaxTerm
     BY <2>2 DEF Acked, MessagesInv, MessageOK, WrittenInv, Logs
   <2> QED BY <2>1, <2>2, <2>3, MaxIs
-<1> QED BY <1>1, <1>2, <1>3 DEF Mapped
+<1> QED BY <1>1, <1>2 DEF Mapped
 
 InMappedStep(i) == InStep(i) /\ Mapped /\ Mapped'
 
@@ -808,22 +672,23 @@ LEMMA Unchanged ==
           /\ UNCHANGED votedFor => UNCHANGED Voted
           /\ UNCHANGED <<currentTerm, state>> =>
               UNCHANGED Roles /\ (SameGrants => UNCHANGED Ballots) /\ (SameAcks => UNCHANGED Held)
-          /\ state'[i] # "Leader" \/ UNCHANGED <<state, log>> => UNCHANGED written
+          /\ state'[i] # "Leader" \/ UNCHANGED <<state, Wholes>> => UNCHANGED written
           /\ Roles[i] = IF state[i] = "PreCandidate" THEN "Follower" ELSE state[i]
 <1>1. UNCHANGED msgs => SameGrants /\ SameAcks BY MessageEffect DEF SendsNoise
 <1>2. Writes(i) => state'[i] = "Leader" BY WriteEffect
-<1>3. state'[i] # "Leader" \/ UNCHANGED <<state, log>> => UNCHANGED written
+<1>3. state'[i] # "Leader" \/ UNCHANGED <<state, Wholes>> => UNCHANGED written
   BY <1>2, WrittenNext DEF WrittenInv
 <1> QED BY <1>1, <1>3, OthersStay DEF Voted, Roles, Ballots, Held
 
 LEMMA StutterRefines ==
     ASSUME NEW i \in Server, InMappedStep(i), SameGrants, SameAcks,
-           UNCHANGED <<durableVars, state, committed>>
+           UNCHANGED <<currentTerm, votedFor, Wholes, state, committed>>
     PROVE Refines
   BY Unchanged DEF Refines, L!vars
 
 LEMMA QuietRefines == ASSUME NEW i \in Server, InMappedStep(i), Quiet(i) PROVE Refines
-<1>1. SameGrants /\ SameAcks /\ UNCHANGED <<durableVars, committed>> BY MessageEffect DEF Quiet
+<1>1. SameGrants /\ SameAcks /\ UNCHANGED <<currentTerm, votedFor, Wholes, committed>>
+  BY MessageEffect DEF Quiet
 <1>2. CASE state' # state
   <2>1. PICK s \in {"Follower", "PreCandidate"} : state' = [state EXCEPT ![i] = s] BY <1>2 DEF Quiet
   <2>2. Becomes(i, "Follower", {}) BY <1>1, <2>1, RoleChanges
@@ -842,8 +707,8 @@ LEMMA StandRefines == ASSUME NEW i \in Server, InMappedStep(i), Stands(i) PROVE 
 <1> QED BY <1>3, <1>4, Unchanged DEF L!StartElection, Becomes
 
 LEMMA TermRefines ==
-    ASSUME NEW i \in Server, InMappedStep(i), NEW t, UpdateTerm(i, t) PROVE L!UpdateTerm(i, t)
-<1> USE Unchanged DEF UpdateTerm, ServersOK
+    ASSUME NEW i \in Server, InMappedStep(i), NEW t, Adopts(i, t) PROVE L!UpdateTerm(i, t)
+<1> USE Unchanged DEF Adopts, UpdateTerm, ServersOK
 <1>1. Becomes(i, "Follower", {}) BY RoleChanges
 <1>2. Voted' = [Voted EXCEPT ![i] = FALSE] BY DEF Voted
 <1> QED BY <1>1, <1>2 DEF L!UpdateTerm, Becomes
@@ -870,8 +735,8 @@ LEMMA GrantRefines ==
     <3> QED BY ONLY <3>1, Zenon
   <2>3. IF Counts THEN Ballots' = [Ballots EXCEPT ![j] = @ \cup {i}] ELSE UNCHANGED Ballots
     BY <2>2 DEF Ballots, Roles
-  <2>4. Counts => L!UpToDate(log[j], log[i])
-    BY DEF Roles, AsksFor, UpToDate, LastTerm, PlainLogs, TermIn, L!UpToDate, L!LastTerm, L!TermAt
+  <2>4. Counts => L!UpToDate(Wholes[j], Wholes[i])
+    BY DEF Roles, AsksFor, UpToDate, WholeLogs, TermIn, L!UpToDate, L!LastTerm, L!TermAt
   <2>5. L!Vote(i, j) BY <1>1, <2>1, <2>3, <2>4, Unchanged DEF L!Vote
   <2> QED BY <2>5 DEF Refines, L!Next
 <1> QED BY <1>2, <1>3
@@ -887,7 +752,8 @@ LEMMA MajorityIsQuorum ==
 
 LEMMA WriteRefines == ASSUME NEW i \in Server, InMappedStep(i), Writes(i) PROVE Refines
 <1>1. PICK es \in Batches(currentTerm[i]) :
-          /\ log' = [log EXCEPT ![i] = log[i] \o es] /\ Len(log[i]) + Len(es) <= MaxIndex + MaxTerm
+          /\ Wholes' = [Wholes EXCEPT ![i] = Wholes[i] \o es]
+          /\ Len(Wholes[i]) + Len(es) <= MaxIndex + MaxTerm
           /\ state[i] = "Leader" => Len(es) = 1
   BY WriteEffect DEF Logs
 <1>2. L!Write(i, es) BY <1>1, WrittenNext DEF L!Write, Batches, LogsOK
@@ -899,7 +765,7 @@ LEMMA WriteRefines == ASSUME NEW i \in Server, InMappedStep(i), Writes(i) PROVE 
   <2>3. Row(i)' = L!Nothing BY <2>1, <2>2 DEF Row, L!Nothing, HeldIs, SameAcks
   <2>4. Becomes(i, "Leader", {}) BY <1>3, <2>1, <2>3, RoleChanges DEF BecomeLeader
   <2>5. state[i] = "Candidate" /\ votesGranted[i] \cap InitVoters \in Quorums
-    BY <1>3, MembersAreFixed, MajorityIsQuorum DEF BecomeLeader
+    BY <1>3, MajorityIsQuorum DEF BecomeLeader, FixedVoters
   <2>6. votesGranted[i] \cap InitVoters \subseteq Ballots[i]
     BY <2>5 DEF Ballots, VotesAre, CandidatesInv
   <2>7. L!BecomeLeader(i, es) BY <1>2, <2>1, <2>4, <2>5, <2>6, Unchanged DEF L!BecomeLeader, Becomes
@@ -911,36 +777,24 @@ LEMMA WriteRefines == ASSUME NEW i \in Server, InMappedStep(i), Writes(i) PROVE 
 <1> QED BY <1>3, <1>4 DEF Writes, ClientRequest
 
 LEMMA AcceptRefines ==
-    ASSUME NEW i \in Server, InMappedStep(i), NEW j \in Server, NEW m, Accepts(i, j, m)
-    PROVE Refines /\ L!AppendEntries(i, m.prevLogIndex, m.prevLogIndex + Len(m.entries))
+    ASSUME NEW i \in Server, InMappedStep(i), NEW j \in Server, NEW prev \in Nat, NEW last \in Nat,
+           Accepts(i, j, prev, last)
+    PROVE Refines /\ L!AppendEntries(i, prev, last)
 <1> DEFINE t == currentTerm[i]  r == written[t]
-<1>1. /\ t \in 1 .. MaxTerm /\ r \in Logs /\ Len(r) <= MaxIndex + MaxTerm /\ IsCutFrom(m, r)
-      /\ LogOk(i, m)
-      /\ UNCHANGED <<currentTerm, votedFor, committed>> /\ log' = [log EXCEPT ![i] = Merged(i, m)]
+<1>1. /\ t \in 1 .. MaxTerm /\ Len(r) <= MaxIndex + MaxTerm
+      /\ UNCHANGED <<currentTerm, votedFor, committed>>
       /\ \A k \in Server : state'[k] = IF k = i THEN "Follower" ELSE state[k]
   BY DEF Accepts, WrittenInv, ServersOK
-<1>2. PICK prev \in Nat, last \in Nat :
-          prev = m.prevLogIndex /\ last = m.prevLogIndex + Len(m.entries) /\ prev <= last
-          /\ last <= Len(r)
-  BY <1>1 DEF IsCutFrom, Logs
+<1>2. prev <= last /\ last <= Len(r) BY DEF Accepts, MayTake
 <1>3. state[i] # "Leader" /\ \A k \in Server : state[k] = "Leader" /\ currentTerm[k] = t => k = j
   BY WinnerIsUnique DEF Accepts, OneWinner, LeadersInv, HasLed
-<1>4. L!LogOk(r, log[i], prev)
-  BY <1>1, <1>2 DEF L!LogOk, LogOk, IsCutFrom, PlainLogs, TermIn, L!TermAt
-<1>5. Conflict(i, m) <=> L!Conflict(r, log[i], prev, last)
-  <2>1. \A k \in DOMAIN m.entries : prev + k \in prev + 1 .. last /\ m.entries[k] = r[prev + k]
-    BY <1>1, <1>2 DEF IsCutFrom, Logs
-  <2>2. Conflict(i, m) => L!Conflict(r, log[i], prev, last)
-    BY <1>2, <2>1 DEF Conflict, L!Conflict, PlainLogs, TermIn
-  <2>3. ASSUME NEW n \in prev + 1 .. last, n <= Len(log[i]), log[i][n].term # r[n].term
-        PROVE Conflict(i, m)
-    <3>1. n - prev \in DOMAIN m.entries /\ prev + (n - prev) = n BY <1>1, <1>2 DEF IsCutFrom, Logs
-    <3> QED BY <1>2, <2>1, <2>3, <3>1 DEF Conflict, PlainLogs, TermIn
-  <2> QED BY <2>2, <2>3 DEF L!Conflict
-<1>6. Merged(i, m) = IF last > Len(log[i]) \/ L!Conflict(r, log[i], prev, last)
-                     THEN L!First(log[i], prev) \o SubSeq(r, prev + 1, last)
-                     ELSE log[i]
-  BY <1>1, <1>2, <1>5, MergedIs DEF L!First
+<1>4. L!LogOk(r, Wholes[i], prev) BY DEF L!LogOk, Accepts, MayTake, TermIn, L!TermAt
+<1>5. Wholes' = [Wholes EXCEPT ![i] = Taken(r, Wholes[i], prev, last)] BY DEF Accepts
+<1>6. Taken(r, Wholes[i], prev, last) =
+          IF last > Len(Wholes[i]) \/ L!Conflict(r, Wholes[i], prev, last)
+          THEN L!First(Wholes[i], prev) \o SubSeq(r, prev + 1, last)
+          ELSE Wholes[i]
+  BY Zenon DEF Taken, Differs, L!Conflict, L!First
 <1>7. SameGrants /\ \A a, b, u, n :
           Acked(a, b, u, n)' <=> Acked(a, b, u, n) \/ (a = i /\ b = j /\ u = t /\ n = last)
   BY <1>2, AckEffect
@@ -960,42 +814,41 @@ LEMMA AcceptRefines ==
     BY <1>1, <1>3, <2>1 DEF Row
   <2> QED BY <2>2 DEF Held, Roles
 <1>10. L!AppendEntries(i, prev, last)
-  BY <1>1, <1>2, <1>3, <1>4, <1>6, <1>8, <1>9, Unchanged DEF L!AppendEntries
+  BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>8, <1>9, Unchanged DEF L!AppendEntries
 <1> QED BY <1>1, <1>2, <1>10 DEF Refines, L!Next
 
+LEMMA QuorumHolds ==
+    ASSUME Inv, Mapped, NEW i \in Server, NEW n \in Nat, MayAdvance(i, n)
+    PROVE Roles[i] = "Leader" /\ \E Q \in Quorums : Q \subseteq L!Holders(i, n)
+<1>1. state[i] = "Leader" /\ Agree(i, n) \cap InitVoters \in Quorums
+  BY MajorityIsQuorum DEF MayAdvance
+<1>2. \A j \in Server : matchIndex[i][j] \in Nat /\ Acked(j, i, currentTerm[i], matchIndex[i][j])
+  BY <1>1, Zenon DEF ProgressInv
+<1>3. \A j \in Server : matchIndex[i][j] >= n => HeldBy(j, i) >= n BY <1>2 DEF HeldIs
+<1>4. Agree(i, n) \cap InitVoters \subseteq L!Holders(i, n)
+  BY <1>1, <1>3 DEF Agree, L!Holders, Held, Row
+<1> QED BY <1>1, <1>4 DEF Roles
+
 LEMMA CommitRefines ==
-    ASSUME NEW i \in Server, InMappedStep(i), AdvanceCommitIndex(i)
-    PROVE /\ Refines
-          /\ \E n \in Nat : n > 0 /\ L!Commit(i, n) /\ commitIndex' = [commitIndex EXCEPT ![i] = n]
-<1>1. PICK n \in 1 .. Len(log[i]) : /\ n \in Committable(i) /\ committed' = CommittedBy(i, n)
-                                    /\ commitIndex' = [commitIndex EXCEPT ![i] = n]
-  BY CommitIndexIs
-<1>2. state[i] = "Leader" /\ Roles[i] = "Leader"
-      /\ UNCHANGED <<currentTerm, Roles, Voted, Ballots, log, written, Held>>
-  BY Unchanged DEF AdvanceCommitIndex
-<1>3. log[i][n].term = currentTerm[i] BY <1>1 DEF Committable, PlainLogs, TermIn
-<1>4. Agree(i, n) \cap InitVoters \in Quorums
-  BY <1>1, MembersAreFixed, MajorityIsQuorum DEF Committable
-<1>5. Agree(i, n) \cap InitVoters \subseteq L!Holders(i, n)
-  <2>1. \A j \in Server : matchIndex[i][j] \in Nat /\ Acked(j, i, currentTerm[i], matchIndex[i][j])
-    BY ONLY <1>2, ProgressInv, Zenon DEF ProgressInv
-  <2>2. \A j \in Server : matchIndex[i][j] >= n => HeldBy(j, i) >= n BY <2>1 DEF HeldIs
-  <2> QED BY <1>2, <2>2 DEF Agree, L!Holders, Held, Row
-<1>6. L!Commit(i, n) BY <1>1, <1>2, <1>3, <1>4, <1>5, CommittedByIs DEF L!Commit, L!First
-<1> QED BY <1>1, <1>6 DEF Refines, L!Next, LengthsInv, ServersOK
+    ASSUME NEW i \in Server, InMappedStep(i), NEW n \in Nat, Advances(i, n)
+    PROVE Refines /\ n > 0 /\ L!Commit(i, n)
+<1>1. UNCHANGED <<currentTerm, Roles, Voted, Ballots, Wholes, written, Held>>
+  BY Unchanged DEF Advances
+<1>2. n \in 1 .. Len(Wholes[i]) /\ Wholes[i][n].term = currentTerm[i] BY DEF Advances, MayAdvance
+<1>3. L!Commit(i, n) BY <1>1, <1>2, QuorumHolds DEF Advances, Overwritten, L!Commit, L!First
+<1> QED BY <1>2, <1>3 DEF Refines, L!Next, LengthsInv, ServersOK
 
 LEMMA StepRefines == ASSUME NEW i \in Server, InMappedStep(i) PROVE Refines
-<1>1. CASE \E j \in Server :
-               HandleRequestVoteResponse(i, j) \/ AppendEntries(i, j)
-               \/ HandleAppendEntriesResponse(i, j)
-  <2>1. UNCHANGED <<durableVars, state, committed>>
-        /\ (UNCHANGED msgs \/ \E j \in Server : AppendEntries(i, j))
-    BY <1>1 DEF HandleRequestVoteResponse, AppendEntries, HandleAppendEntriesResponse
+<1>1. CASE Leads(i) \/ \E j \in Server : Tallies(i, j)
+  <2>1. /\ UNCHANGED <<currentTerm, votedFor, Wholes, state, committed>>
+        /\ UNCHANGED msgs \/ SendsRequest(i)
+    BY <1>1 DEF Leads, Tallies, HandleRequestVoteResponse
   <2> QED BY <2>1, MessageEffect, Unchanged, StutterRefines
-<1>2. CASE Stands(i) \/ \E t \in 1 .. MaxTerm : UpdateTerm(i, t)
+<1>2. CASE Stands(i) \/ \E t \in 1 .. MaxTerm : Adopts(i, t)
   BY <1>2, StandRefines, TermRefines DEF Refines, L!Next
 <1> QED
-  BY <1>1, <1>2, QuietRefines, GrantRefines, WriteRefines, AcceptRefines, CommitRefines DEF CoreStep
+  BY <1>1, <1>2, QuietRefines, GrantRefines, WriteRefines, AcceptRefines, CommitRefines
+  DEF CoreStep, Follows
 
 \* tlapm sees that two instances have the same definitions only when it expands them.
 LEMMA SameSpecification == (L!Init => RaftLog!Init) /\ (Refines => [RaftLog!Next]_RaftLog!vars)
@@ -1009,12 +862,6 @@ LEMMA SameSpecification == (L!Init => RaftLog!Init) /\ (Refines => [RaftLog!Next
       RaftLog!TermAt, RaftLog!LastTerm, RaftLog!UpToDate, RaftLog!Nothing, RaftLog!LogOk,
       RaftLog!Conflict, RaftLog!Holders
 
-THEOREM Refinement == HistorySpec => RefinesRaftLog
-<1>1. HistoryInit /\ Mapped => L!Init
-  BY DEF HistoryInit, Init, L!Init, Roles, Voted, Ballots, Held, RowsAre, EntriesOf
-<1>2. Inv /\ Mapped /\ Mapped' /\ [HistoryNext]_varsAndHistory => Refines BY StepBegins, StepRefines
-<1> HIDE DEF Inv, Mapped
-<1> QED
-  BY <1>1, <1>2, InvHolds, MappingIs, SameSpecification, PTL
-  DEF HistorySpec, RefinesRaftLog, RaftLog!Spec
+LEMMA InitRefines == HistoryInit /\ Mapped => L!Init
+  BY InvInit DEF HistoryInit, Init, L!Init, Roles, Voted, Ballots, Held, RowsAre, EntriesOf
 =============================================================================
