@@ -1,4 +1,6 @@
 import type { ReplicaEvent, View } from './contract/runnable.ts';
+import { Delays } from './delays.ts';
+import type { Delay } from './links/signals.ts';
 
 /** A replica's timers: election timeouts, a leader's contact with its majority, and the clock for leases. */
 
@@ -35,6 +37,8 @@ const SPREAD = 0.5;
 const TURN = 1 / 16;
 /** How many failed elections are retried quickly. After that the full timeout applies, because the other servers may be down or slow. */
 const QUICK_RETRIES = 1;
+/** A server is absent after an election timeout and this many heartbeats of silence. A repeated request comes sooner (see `Mail`). */
+const ABSENT_BEATS = 15;
 
 /**
  * All timers of one replica. Election timeouts are random, so that candidates rarely collide (Raft, section 5.2). After a collision,
@@ -45,6 +49,8 @@ export class Timers {
   private readonly clock: Clock;
   /** When each server last sent a message. A leader needs this for CheckQuorum (Ongaro's dissertation, 6.2). */
   private readonly heardAt: Map<string, number> = new Map();
+  /** When each server was first heard after an absence. */
+  private readonly returnedAt: Map<string, number> = new Map();
   /** When the leader began to wait for the others, because it was elected or its process was paused. */
   private waitsSince = 0;
   /** When the election timer was last reset, when it ends, and how often it has ended since a leader was heard. */
@@ -58,10 +64,15 @@ export class Timers {
   private transferEnds: number | undefined;
   /** When this server last heard from a leader, or voted. */
   private ledAt: number = Number.NEGATIVE_INFINITY;
+  /** The busy links of a leader's followers. */
+  private readonly followerDelays: Delays;
+  /** Set if a busy link has paused the election timer since it was last reset, with the times of the first and the last packet. */
+  private hold: { readonly delays: Delays; readonly since: number; until: number } | undefined;
 
   constructor(timing: Timing, clock: Clock, view: View) {
     this.timing = timing;
     this.clock = clock;
+    this.followerDelays = this.newDelays();
     this.tickedAt = clock.now();
     this.leaseTime = Math.floor(this.tickedAt);
     this.restart(this.tickedAt);
@@ -78,13 +89,11 @@ export class Timers {
     const now = this.clock.now();
     const paused = now - this.tickedAt - period;
     if (paused > Math.min(this.timing.heartbeat, this.timing.election / 10)) {
-      this.resetAt += paused;
-      this.deadline += paused;
-      this.ledAt += paused;
+      this.postpone(paused);
       this.waitsSince = now;
     }
     this.tickedAt = now;
-    const events: ReplicaEvent<never>[] = beat ? [{ type: 'HeartbeatTimeout' }] : [];
+    const events: ReplicaEvent<never>[] = beat && !this.waitsForLink(now, view) ? [{ type: 'HeartbeatTimeout' }] : [];
     if (this.transferEnds !== undefined && now >= this.transferEnds) {
       this.transferEnds = undefined;
       events.push({ type: 'AbortTransfer' });
@@ -106,7 +115,35 @@ export class Timers {
 
   /** Records a message from another server. */
   heard(from: string): void {
-    this.heardAt.set(from, this.clock.now());
+    const now = this.clock.now();
+    const silence = now - (this.heardAt.get(from) ?? Number.NEGATIVE_INFINITY);
+    if (silence > this.timing.election + ABSENT_BEATS * this.timing.heartbeat) this.returnedAt.set(from, now);
+    this.heardAt.set(from, now);
+    this.followerDelays.heard(from);
+  }
+
+  /** Whether a server was absent until less than half an election timeout ago. */
+  hasJustReturned(server: string): boolean {
+    return this.clock.now() - (this.returnedAt.get(server) ?? Number.NEGATIVE_INFINITY) < this.timing.election / 2;
+  }
+
+  /**
+   * The link with a peer is moving a large message, behind which heartbeats and replies wait. That time does not count as the peer's
+   * silence. Without a leader any peer counts, because a promise of MultiPaxos may be large too. This only delays timeouts, which is always
+   * safe: leases and reads depend on the protocol's own messages.
+   */
+  delayed(peer: string, delay: Delay, { role, leader = peer }: View): void {
+    const now = this.clock.now();
+    if (role === 'leader') {
+      if (this.followerDelays.excuses(peer, delay)) this.heardAt.set(peer, now);
+      return;
+    }
+    if (peer !== leader) return;
+    this.hold ??= { delays: this.newDelays(), since: now, until: now };
+    if (!this.hold.delays.excuses(peer, delay)) return;
+    // A pause of the process may already have postponed the timer.
+    this.postpone(Math.max(0, now - Math.max(this.hold.until, this.resetAt)));
+    this.hold.until = now;
   }
 
   /** Records a message from the leader, or a vote for a candidate. Either restarts the election timer. */
@@ -179,7 +216,24 @@ export class Timers {
     return this.leaseTime - before;
   }
 
+  private newDelays(): Delays {
+    return new Delays(this.timing.heartbeat + this.timing.election / 2);
+  }
+
+  /** A follower skips its own heartbeat timeouts during a long delay, or pull-based Raft would fetch the same entries from other members. */
+  private waitsForLink(now: number, { role }: View): boolean {
+    const { hold, timing } = this;
+    return role !== 'leader' && hold !== undefined && hold.until - hold.since > timing.heartbeat && now - hold.until < timing.election / 2;
+  }
+
+  private postpone(milliseconds: number): void {
+    this.resetAt += milliseconds;
+    this.deadline += milliseconds;
+    this.ledAt += milliseconds;
+  }
+
   private reset(now: number): void {
+    this.hold = undefined;
     this.resetAt = now;
     this.deadline = now + this.randomTimeout();
   }

@@ -1,9 +1,12 @@
 import { assert } from '../core/index.ts';
+import { Acknowledged } from './acknowledged.ts';
 import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnable.ts';
 import { DivergedError } from './diverged.ts';
 import { type Clock, electors, membersOf, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
 import { admits, type Limits, mayVoteFor, NO_LIMITS } from './limits.ts';
+import { isLong } from './links/length.ts';
+import { type Delay, SIZES } from './links/signals.ts';
 import { type ClusterChange, votersAfter, whyNoQuorum } from './live-quorum.ts';
 import { type Body, Mail, type Message } from './mail.ts';
 import { isMember, Outsiders } from './outsiders.ts';
@@ -11,7 +14,7 @@ import { decodePoll, Poll, type PollMessage } from './poll.ts';
 import { EarlierPromise } from './promises.ts';
 import { Readers } from './readers.ts';
 import type { Change } from './records.ts';
-import type { Handled, Replica } from './replica.ts';
+import type { Handled, Outgoing, Replica } from './replica.ts';
 
 /**
  * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in. `ready` says what to write, send and apply, and
@@ -74,6 +77,7 @@ export class Loop<T> {
   private readonly replica: Replica;
   private readonly mail: Mail;
   private readonly flow: Flow;
+  private readonly acknowledged: Acknowledged;
   private readonly earlierPromise: EarlierPromise;
   private readonly outsiders: Outsiders;
   private readonly poll: Poll = new Poll();
@@ -97,6 +101,7 @@ export class Loop<T> {
     this.meetMembers();
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
+    this.acknowledged = new Acknowledged(replica);
     this.earlierPromise = new EarlierPromise(replica.storedPromise, timing, clock);
     this.timers = new Timers(timing, clock, this.current);
     this.outsiders = new Outsiders(
@@ -183,6 +188,11 @@ export class Loop<T> {
     else if (this.current.leader === from && this.timing.leaseReads !== true) this.timers.hurry(this.current);
   }
 
+  /** See `Timers.delayed`. */
+  delayed(peer: string, delay: Delay): void {
+    this.timers.delayed(peer, delay, this.current);
+  }
+
   /** Appends a value to the log. */
   propose(value: string): Acceptance | Refusal {
     if (this.handle({ type: 'ClientRequest', v: value }).taken) return this.accepted();
@@ -252,6 +262,7 @@ export class Loop<T> {
       if (event.type === 'Receive') this.deliver(event);
       else if (event.type === 'Forget') {
         replica.forget(event.server);
+        this.acknowledged.forget(event.server);
         this.early.delete(event.server);
       } else if (event.type === 'Resign') this.collect(replica.checkQuorum([]));
       else if (event.type === 'ElectionTimeout') this.timeOut();
@@ -325,6 +336,7 @@ export class Loop<T> {
     if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
     const value = replica.value(commit);
     this.collect(replica.handle(event, event.from));
+    this.acknowledged.heard(event.from, event.m);
     // The permission to campaign was given for the previous voters, so it must be renewed.
     if (limits.candidates !== 'all' && replica.view().voters.join() !== voters.join()) this.limits = { ...limits, mayCampaign: false };
     const isSame = replica.value(commit) === value;
@@ -375,13 +387,18 @@ export class Loop<T> {
   }
 
   private collect(handled: Handled): Handled {
-    for (const message of handled.send)
-      if (message.invitesElection !== true || !this.timers.hasLeader(this.replica.view(), message.to)) this.mail.add(message);
+    for (const message of this.acknowledged.needed(handled.send)) if (!this.withholds(message)) this.mail.add(message);
     if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader')) this.poll.close();
     // A candidate's vote for itself does not restart its timer.
     if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
     for (const { read, index } of handled.reads) this.readers.answer(read, index);
     return handled;
+  }
+
+  private withholds({ to, m, invitesElection }: Outgoing): boolean {
+    if (invitesElection === true) return this.timers.hasLeader(this.replica.view(), to);
+    // After a partition, a member of pull-based Raft asks everyone for the same entries. It asks again if it still hears no leader.
+    return this.current.syncSource !== undefined && this.timers.hasJustReturned(to) && isLong(m, SIZES.packet);
   }
 
   /** Refreshes the view, and reacts to its changes. */

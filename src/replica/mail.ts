@@ -1,11 +1,11 @@
 import type { View } from './contract/runnable.ts';
-import { lengthOf } from './length.ts';
+import { lengthOf } from './links/length.ts';
 import type { Outgoing } from './replica.ts';
 
 /** The body of a message between replicas. */
 export type Body =
-  /** A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake it. */
-  | { readonly kind: 'protocol'; readonly m: unknown; readonly isPatient?: true }
+  /** A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake it. `takesSignals`: see raw-links.ts. */
+  | { readonly kind: 'protocol'; readonly m: unknown; readonly isPatient?: true; readonly takesSignals?: true }
   /** From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender has stepped down for lack of a quorum, so the others need a new leader. */
   | { readonly kind: 'removed' | 'deaf' };
 

@@ -4,6 +4,7 @@ import { type Acceptance, type Body, type ClusterChange, Loop, type Message, typ
 import { checkName, whyNoSources } from './names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName, withProtocol } from './protocols/index.ts';
 import { randomOf } from './random.ts';
+import { RawLinks, readBody } from './raw-links.ts';
 import { type Change, type Key, parsed, type Records, recordsOf } from './records.ts';
 import { openReplica } from './replica.ts';
 import { createTracer } from './trace/tracer.ts';
@@ -108,13 +109,11 @@ function startsIn(records: Records): number {
 
 /** Validates the envelope of a message. The protocol validates its contents. */
 function opened(x: unknown, self: string): { readonly from: string; readonly body: Body } {
-  const [from, to, body] = [read.name(read.peek(x, 'from')), read.peek(x, 'to'), read.peek(x, 'body')];
-  const kind = read.peek(body, 'kind');
-  if (from === undefined || (kind !== 'protocol' && kind !== 'removed' && kind !== 'deaf'))
-    throw new TypeError('receive takes a message from sendNow or sendAfterWrite, as an object');
+  const [from, to, body] = [read.name(read.peek(x, 'from')), read.peek(x, 'to'), readBody(read.peek(x, 'body'))];
+  if (from === undefined || body === undefined) throw new TypeError('receive takes a message from sendNow or sendAfterWrite, as an object');
   if (to !== self) throw new TypeError(`${self} received a message for ${String(to)}`);
   checkName(from);
-  return { from, body: kind === 'protocol' ? { kind, m: read.peek(body, 'm') } : { kind } };
+  return { from, body };
 }
 
 function text(x: string, what: string): string {
@@ -135,6 +134,7 @@ class LoopNode implements RawNode {
   private readonly name: string;
   private readonly heartbeat: number;
   private readonly loop: Loop<string>;
+  private readonly links: RawLinks;
   private readonly flushTrace: () => void;
   /** These join the first write, which every request for a read index waits for. */
   private readonly firstChanges: Change[];
@@ -170,6 +170,7 @@ class LoopNode implements RawNode {
     this.flushTrace = flushTrace;
     const run = starts === undefined ? self : `${self};${starts}`;
     this.loop = new Loop(replica, { self, heartbeat, election }, { now: () => this.now, random }, run);
+    this.links = new RawLinks(self, election, () => this.now, this.loop, replica);
     flushTrace();
   }
 
@@ -179,11 +180,12 @@ class LoopNode implements RawNode {
     const beat = this.now >= this.beatAt;
     if (beat) this.beatAt = this.now + this.heartbeat;
     this.loop.tick(beat, milliseconds);
+    this.links.tick(this.now);
   }
 
   receive(message: Message): void {
     const { from, body } = opened(message, this.name);
-    this.loop.receive(from, body);
+    this.links.receive(from, body);
   }
 
   propose(value: string): Acceptance | Refusal {
@@ -209,7 +211,8 @@ class LoopNode implements RawNode {
   ready(): Ready | undefined {
     const { loop } = this;
     if (loop.isWriting) throw new Error('call advance() for the last Ready before you ask for the next one');
-    const { write: changes, snapshot, apply, refusedReads, ...turn } = loop.ready();
+    const { write: changes, snapshot, apply, refusedReads, reads, sendNow, sendAfterWrite } = loop.ready();
+    const turn = { sendNow: this.links.send(sendNow), sendAfterWrite: this.links.send(sendAfterWrite), reads };
     const write = changes.concat(this.firstChanges.splice(0));
     this.flushTrace();
     if (snapshot === undefined && [write, apply, refusedReads, ...Object.values(turn)].every((list) => list.length === 0)) {

@@ -1,8 +1,10 @@
+import { asGiven } from '../core/assert.ts';
 import type { Tagged, Taken } from '../core/index.ts';
 import type {
   Follower,
   MachineAt,
   NewVoters,
+  Payload,
   Rank,
   ReadAt,
   ReplicaEvent,
@@ -198,6 +200,16 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
   followers(): readonly Follower[] | undefined {
     return this.p.runnable.followers?.(this.p.self, this.state);
+  }
+
+  /** See `Runnable.payload`. @param m a message that this replica has sent */
+  payloadOf(m: unknown): Payload | undefined {
+    return this.p.runnable.payload?.(asGiven(m));
+  }
+
+  /** See `Runnable.acknowledges`. */
+  acknowledgedBy(m: unknown): string | undefined {
+    return this.p.runnable.acknowledges?.(m);
   }
 
   /** See `Recoverable` for this method and the next two. */

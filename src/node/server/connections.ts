@@ -1,3 +1,4 @@
+import { SIZES } from '../../replica/links/signals.ts';
 import { isMember } from '../../replica/outsiders.ts';
 import { addressOf, type ServerOptions } from './contract/options.ts';
 import type { LockstepServer } from './create-server.ts';
@@ -8,6 +9,8 @@ import type { Emit } from './monitoring/events.ts';
 import { keyFrom } from './tcp/frames.ts';
 import type { Party } from './tcp/handshake.ts';
 import { Peers, RefusedError } from './tcp/peers.ts';
+import { Traffic, type TrafficOptions } from './traffic.ts';
+import type { Envelope } from './world/envelope.ts';
 
 /** The maximum number of distinct messages per `pause`. */
 const MAX_MESSAGES = 1000;
@@ -34,7 +37,8 @@ export function quietLog(log: (message: string) => void, pause: number): (messag
 const WAITING_MS = 3000;
 const QUIET_MS = 60_000;
 
-type Receiver = Pick<LockstepServer<unknown, unknown, unknown>, 'receive' | 'status' | 'meet' | 'fail'>;
+type Receiver = Pick<LockstepServer<unknown, unknown, unknown>, 'receive' | 'status' | 'meet' | 'fail' | 'settings'> &
+  Pick<TrafficOptions, 'world' | 'groups'>;
 
 /** A server's connections, with the directory that admits them and the latest problem of each. */
 export class Connections {
@@ -44,6 +48,7 @@ export class Connections {
   private readonly problems: Map<string, { readonly why: string; readonly at: number }> = new Map();
   /** Messages are dropped until it is set. */
   private server: Receiver | undefined;
+  private traffic: Traffic | undefined;
 
   /** @param isOpen whether servers that the options do not list may become members */
   constructor({ self, peers, key, tls }: ServerOptions, store: DataFolder, isOpen: boolean, emit: Emit) {
@@ -60,7 +65,7 @@ export class Connections {
       tls,
       directory,
       meet: (visitor) => directory.meet(visitor),
-      receive: (from, envelopes) => (directory.admits(from) ? this.server?.receive(from, envelopes) : undefined),
+      receive: (from, items) => (directory.admits(from) ? this.traffic?.receive(from, items) : undefined),
       broken: (who, why) => {
         // A removed member is still dialled, so that it learns of its removal. Its successor may reuse the address, so errors are not logged.
         if (this.wasRemoved(who)) return;
@@ -94,9 +99,29 @@ export class Connections {
 
   /** Dials the other servers, and passes their messages to this one. */
   serve(server: Receiver): void {
+    const { settings, world, groups } = server;
     this.server = server;
+    this.traffic = new Traffic({
+      sizes: SIZES,
+      election: settings.election,
+      run: settings.gateway.client,
+      world,
+      groups,
+      takesSignals: (peer) => this.peers.takesSignals(peer),
+      transmit: (to, items) => this.peers.send(to, items),
+      deliver: (from, envelopes) => server.receive(from, envelopes),
+    });
     this.directory.serve(this.peers, server);
     this.peers.dial(this.party);
+  }
+
+  send(to: string, envelopes: readonly Envelope[]): void {
+    this.traffic?.send(to, envelopes);
+  }
+
+  close(): Promise<void> {
+    this.traffic?.close();
+    return this.peers.close();
   }
 
   /** The latest error of the connection with a server, if it is recent. */

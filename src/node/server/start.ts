@@ -151,9 +151,10 @@ function checkSources({ syncFrom, peers }: ServerOptions): void {
     throw new OptionError(`the sync source ${stranger} is not among the servers: ${Object.keys(peers).join(', ')}`);
 }
 
-function worldOf(store: DataFolder, { peers, directory }: Connections, fail: World['fail']): World {
+function worldOf(store: DataFolder, connections: Connections, fail: World['fail']): World {
+  const { directory } = connections;
   return {
-    ...realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail),
+    ...realWorld(store.disk, (to, envelopes) => connections.send(to, envelopes), fail),
     chunks: store.chunks,
     upgraded: () => store.raiseFormat(),
     introduce: (name, address) => directory.introduce(name, address),
@@ -234,7 +235,7 @@ export async function startEmbedded<V, O, R>(
     checkMembers(options, firstMembers ?? [], store.identity);
 
     const connections = new Connections(options, store, isLibraryMember, emit);
-    closers.push(() => connections.peers.close());
+    closers.push(() => connections.close());
     await connections.peers.listen(addressOf(options.listen ?? options.peers[options.self] ?? ''));
     await connections.join(options, store, emit);
 

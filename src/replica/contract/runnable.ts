@@ -36,6 +36,13 @@ export interface NewVoters {
 /** The size class of a message that a later one supersedes: `light` for a heartbeat, `heavy` for entries, or `snapshot`. */
 export type Weight = 'light' | 'heavy' | 'snapshot';
 
+/** Identifies data that its sender may repeat, so that a link can drop needless copies. */
+export interface Payload {
+  readonly name: string;
+  /** Copies are dropped until the data has arrived, until the receiver has had time to handle it, or until it has had time to commit it. */
+  readonly heldUntil: 'arrived' | 'handled' | 'committed';
+}
+
 /** A replica's role in its group. */
 export type Role = 'leader' | 'candidate' | 'follower' | 'learner';
 
@@ -177,6 +184,10 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   maySkip?(written: S, state: S): boolean;
   /** If the message resends a committed entry to a server that missed it, returns the entry's index. Such messages have low priority and are rate-limited. */
   missed?(m: M, state: S): number | undefined;
+  /** Identifies the entries or the snapshot in a message. Without it, every copy is sent. */
+  payload?(m: M): Payload | undefined;
+  /** The name of the payload that a reply acknowledges, for a protocol that would still repeat it. The reply is not validated yet. */
+  acknowledges?(m: unknown): string | undefined;
   /** The maximum number of uncommitted entries of a leader. By default, only the settings limit it. */
   readonly mostOpen?: number;
   /** Explains why a leader has refused an operator's change. */

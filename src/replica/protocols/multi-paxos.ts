@@ -25,7 +25,7 @@ import { IsPrepareQuorum } from '../../multi-paxos/log.ts';
 import { whyNotNow } from '../../multi-paxos/members.ts';
 import { sharedDurable } from '../../multi-paxos/protocol.ts';
 import { mayRunForElection } from '../../multi-paxos/step.ts';
-import type { NewVoters, Recoverable, ReplicaEvent, Role, Runnable, View, Weight } from '../contract/runnable.ts';
+import type { NewVoters, Payload, Recoverable, ReplicaEvent, Role, Runnable, View, Weight } from '../contract/runnable.ts';
 
 /** Adapts src/multi-paxos to the replica loop. */
 
@@ -110,6 +110,15 @@ function replaceable(m: MultiPaxosMessage): Weight | undefined {
   return m.type === 'Heartbeat' ? 'light' : undefined;
 }
 
+function payload(m: MultiPaxosMessage): Payload | undefined {
+  if (m.type === 'Snapshot') return { name: `snapshot ${m.slot}`, heldUntil: 'handled' };
+  return m.type === '2a' ? { name: `${m.bal} ${m.slot}`, heldUntil: 'handled' } : undefined;
+}
+
+function acknowledges(m: unknown): string | undefined {
+  return read.peek(m, 'type') === '2b' ? `${read.index(read.peek(m, 'bal'))} ${read.index(read.peek(m, 'slot'))}` : undefined;
+}
+
 const recovery: Recoverable<MultiPaxosState> = {
   terms: (m) => {
     const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'bal'))];
@@ -154,6 +163,8 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
   // `commit` is written only with the next vote, ballot or snapshot. MultiPaxosOnDisk.tla shows that this is safe.
   maySkip: (written, s) => written.votes === s.votes && written.maxBal === s.maxBal && written.snapshot === s.snapshot,
   replaceable,
+  payload,
+  acknowledges,
   mostOpen: ALPHA,
   // A leader proposes a committed slot again only to a replica that reported it as missing.
   missed: (m, s) => (m.type === '2a' && m.slot <= s.commit ? m.slot : undefined),

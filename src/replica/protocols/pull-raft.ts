@@ -21,7 +21,7 @@ import {
 import { Id, LastTerm, NoPosition } from '../../pull-raft/log.ts';
 import { sharedDurable } from '../../pull-raft/protocol.ts';
 import { nextMembers } from '../../pull-raft/step.ts';
-import type { Recoverable, Role, Runnable, View } from '../contract/runnable.ts';
+import type { Payload, Recoverable, Role, Runnable, View } from '../contract/runnable.ts';
 import { stepWithRejoins, unconfirmedVoter } from './pull-raft-rejoin.ts';
 
 /** Adapts src/pull-raft/step.ts to the replica loop. */
@@ -87,6 +87,12 @@ function membersIn(c: PullRaftConfig, s: RunningMember): Pick<View, 'voters' | '
   return s.wanted === undefined ? { voters, learners } : { ...s.wanted, outgoing: voters };
 }
 
+/** Two responses to the same query count as copies, even if the later one has more entries. The member asks for those next. */
+function payload(m: PullRaftMessage): Payload | undefined {
+  if (m.type !== 'PullEntriesResponse' || (m.entries.length === 0 && m.snapshot === undefined)) return undefined;
+  return { name: `${m.term} ${m.rollbackId} ${m.index} ${m.exclusive}`, heldUntil: 'handled' };
+}
+
 const recovery: Recoverable<RunningMember> = {
   terms: (m) => {
     const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'term'))];
@@ -150,6 +156,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
   reading: (s) => s.reading,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
   leavesEarly,
+  payload,
   // A later message cannot replace a response or a report, because the receiver needs each of them.
   replaceable: (m) => {
     if (m.type === 'PullEntriesResponse' && m.snapshot !== undefined) return 'snapshot';

@@ -27,7 +27,7 @@ import {
 import { matchIndexOf, nextIndexOf } from '../../raft/log.ts';
 import { sharedDurable } from '../../raft/protocol.ts';
 import type { ReplicaInput } from '../../raft/types.ts';
-import type { NewVoters, Recoverable, ReplicaEvent, Role, Runnable } from '../contract/runnable.ts';
+import type { NewVoters, Payload, Recoverable, ReplicaEvent, Role, Runnable } from '../contract/runnable.ts';
 
 /** The largest number of entries in one message. Each entry is a batch of commands. */
 export const MAX_ENTRIES = 64;
@@ -116,6 +116,13 @@ function whyRefused(self: string, s: RaftState, event: ReplicaEvent<RaftMessage>
   return behind === undefined ? 'it makes no sense' : notCaughtUp(behind, { has: matchIndexOf(s, behind), needs: s.commitIndex });
 }
 
+/** A leader repeats entries only after a rejection, so a copy is needed as soon as the first one has arrived. */
+function payload(m: RaftMessage): Payload | undefined {
+  if (m.type === 'InstallSnapshotRequest') return { name: `${m.term} snapshot ${m.lastIncludedIndex}`, heldUntil: 'handled' };
+  if (m.type !== 'AppendEntriesRequest' || m.entries.length === 0) return undefined;
+  return { name: `${m.term} ${m.prevLogIndex}`, heldUntil: 'arrived' };
+}
+
 const recovery: Recoverable<RaftState> = {
   terms: (m) => {
     const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'term'))];
@@ -158,6 +165,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, ReplicaInput, Ra
   reading: (s) => s.reading,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
   leavesEarly,
+  payload,
   whyRefused,
   whyUnsettled: (_, __, s) => whyNotNow(s),
   hasPreVote: true,

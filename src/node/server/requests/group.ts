@@ -156,7 +156,7 @@ export class Group<V, O, R> {
       const known = request.type === 'CommandRequest' ? machine.tableReply(request) : undefined;
       const key = request.type === 'CommandRequest' ? `${client} ${request.session} ${request.serial}` : client;
       if (known !== undefined) this.answer(from, known);
-      else if (!this.commands.has(key, this.view.last <= this.view.commit && !this.isBusy))
+      else if (!this.commands.has(key, machine.applied(), this.view.last))
         this.commands.add({ client, key, text: encodeEntry(EntryOf(request, this.clock.time(machine.time()))) });
     }
     wake();
@@ -309,8 +309,10 @@ export class Group<V, O, R> {
     if (!this.mayAppend()) return;
     const batch = this.commands.next(this.p.settings.batchSize);
     const outcome = this.loop.propose(encodeBatch(batch.map(({ text }) => text)));
-    if (outcome.accepted) this.pace.appended(outcome.index);
-    else for (const { client } of batch) this.refuse(this.origins.get(client), client);
+    if (outcome.accepted) {
+      this.pace.appended(outcome.index);
+      this.commands.appended(batch, outcome.index, this.machine.applied());
+    } else for (const { client } of batch) this.refuse(this.origins.get(client), client);
     // A leader that is the only voter has already committed the batch.
     this.pace.committed(this.view.commit);
   }

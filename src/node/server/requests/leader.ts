@@ -13,9 +13,10 @@ interface Pending {
 /** The commands that the leader has not appended yet. */
 export class Commands {
   private entries: Pending[] = [];
-  /** The keys of the queued entries. `appended` holds the keys of the last batch. */
+  /** The keys of the queued entries. */
   private readonly waiting: Set<string> = new Set();
-  private appended: ReadonlySet<string> = new Set();
+  /** The keys of each batch that is in the log, but was not applied when the last one was appended. */
+  private batches: readonly { readonly index: number; readonly keys: ReadonlySet<string> }[] = [];
 
   get isEmpty(): boolean {
     return this.entries.length === 0;
@@ -26,9 +27,13 @@ export class Commands {
     this.entries.push(entry);
   }
 
-  /** Whether the command is queued or in the last uncommitted batch. Without this check, client retries would fill a slow leader's log with duplicates. */
-  has(key: string, isAllCommitted: boolean): boolean {
-    return this.waiting.has(key) || (!isAllCommitted && this.appended.has(key));
+  /** Whether the command is queued, or appended but not applied. Without this check, client retries would fill a slow leader's log with duplicates. */
+  has(key: string, applied: number, last: number): boolean {
+    return this.waiting.has(key) || this.batches.some(({ index, keys }) => applied < index && index <= last && keys.has(key));
+  }
+
+  appended(batch: readonly Pending[], index: number, applied: number): void {
+    this.batches = [...this.batches.filter((open) => open.index > applied), { index, keys: new Set(batch.map(({ key }) => key)) }];
   }
 
   /** Takes the next batch, which ends once its commands reach this total length. */
@@ -40,7 +45,6 @@ export class Commands {
     }
     const batch = this.entries.splice(0, n);
     for (const { key } of batch) this.waiting.delete(key);
-    this.appended = new Set(batch.map(({ key }) => key));
     return batch;
   }
 
@@ -49,7 +53,7 @@ export class Commands {
     const { entries } = this;
     if (entries.length > 0) this.entries = [];
     if (this.waiting.size > 0) this.waiting.clear();
-    if (this.appended.size > 0) this.appended = new Set();
+    if (this.batches.length > 0) this.batches = [];
     return entries;
   }
 }

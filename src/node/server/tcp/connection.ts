@@ -18,9 +18,12 @@ const MAX_FRAME: number = 256 * 2 ** 20;
  * run for election.
  */
 export const MAX_WAITING: number = 8 * 2 ** 20;
+/** The same limit with flow control. It holds a full window, even if JSON needs six bytes for each character. */
+const MAX_WINDOW: number = 32 * 2 ** 20;
 
 /** A socket that carries frames, with bounded buffers. */
 export class Connection {
+  hasFlowControl = false;
   private readonly socket: Socket;
   private readonly reader = new FrameReader(checksum, MAX_STRANGERS_FRAME);
   private seal: Seal = checksum;
@@ -44,7 +47,7 @@ export class Connection {
 
   /** Whether `send` would drop a message now. */
   isFull(): boolean {
-    return this.socket.writableLength > MAX_WAITING;
+    return this.socket.writableLength > (this.hasFlowControl ? MAX_WINDOW : MAX_WAITING);
   }
 
   /**
@@ -56,6 +59,14 @@ export class Connection {
     if (typeof text === 'string') return void this.socket.write(encodeFrame(text, this.seal));
     this.socket.cork();
     for (const bytes of [encodeHead(text, this.seal), ...text]) this.socket.write(bytes);
+    this.socket.uncork();
+  }
+
+  /** Sends several frames with one system call. */
+  sendAll(texts: readonly string[]): void {
+    if (this.isFull() || this.socket.destroyed) return;
+    this.socket.cork();
+    for (const text of texts) this.socket.write(encodeFrame(text, this.seal));
     this.socket.uncork();
   }
 

@@ -72,7 +72,7 @@ type Accepted =
 /** The dialer's next step in the handshake. */
 export type Dialed =
   | Say
-  | { readonly type: 'met'; readonly session: Session; readonly wantsDirectory: boolean }
+  | { readonly type: 'met'; readonly session: Session; readonly wantsDirectory: boolean; readonly takesSignals: boolean }
   | { readonly type: 'refused'; readonly why: string };
 
 const { flag, index, name, peek, record, text } = read;
@@ -155,7 +155,7 @@ export class Acceptor {
     if (this.expected !== undefined) this.party.memory?.confront(visitor, this.expected, this.difference === undefined);
     const why = this.difference ?? this.meet(visitor);
     if (why !== undefined) return refuse(why);
-    const welcome = JSON.stringify({ welcome: true, wantsDirectory: this.party.clusterId !== undefined });
+    const welcome = JSON.stringify({ welcome: true, wantsDirectory: this.party.clusterId !== undefined, takesSignals: true });
     return { type: 'met', text: welcome, session: sessionOf(key, 'acceptor', [hello, this.nonce]), visitor };
   }
 }
@@ -184,7 +184,13 @@ export class Dialer {
     const hello = Buffer.from(this.hello);
     if (this.nonce !== undefined) {
       if (flag(peek(said, 'welcome')) !== true) throw new FrameError('what is no welcome');
-      return { type: 'met', session: sessionOf(key, 'dialer', [hello, this.nonce]), wantsDirectory: peek(said, 'wantsDirectory') === true };
+      const session = sessionOf(key, 'dialer', [hello, this.nonce]);
+      return {
+        type: 'met',
+        session,
+        wantsDirectory: peek(said, 'wantsDirectory') === true,
+        takesSignals: peek(said, 'takesSignals') === true,
+      };
     }
     this.nonce = Buffer.from(text(peek(said, 'nonce')) ?? '', 'hex');
     if (this.nonce.length !== 16) throw new FrameError('what is no answer to a hello');

@@ -56,6 +56,11 @@ export class Link {
     if (this.isMet) this.connection?.send(text);
   }
 
+  /** See `Connection.sendAll`. */
+  sendAll(texts: readonly string[]): void {
+    if (this.isMet) this.connection?.sendAll(texts);
+  }
+
   /** Whether `send` would drop a message now. */
   isFull(): boolean {
     return !this.isMet || this.connection?.isFull() !== false;
@@ -63,6 +68,11 @@ export class Link {
 
   isThere(): boolean {
     return this.isMet;
+  }
+
+  /** Whether the link is up, and the peer understands the signals of flow control. */
+  get takesSignals(): boolean {
+    return this.isMet && this.connection?.hasFlowControl === true;
   }
 
   beat(): void {
@@ -114,6 +124,7 @@ export class Link {
         connection.become(next.session.incoming, next.session.outgoing);
         clearTimeout(this.timer);
         this.isMet = true;
+        connection.hasFlowControl = next.takesSignals;
         this.pause = TIMES.firstPause;
         return this.options.met(next.wantsDirectory);
       case 'refused':

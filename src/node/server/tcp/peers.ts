@@ -1,11 +1,11 @@
 import { createSecureContext } from 'node:tls';
 import { parsed } from '../../../replica/records.ts';
-import { decodeEnvelopes, type Envelope } from '../world/envelope.ts';
+import { decodeWireItems, type WireItem } from '../world/envelope.ts';
 import { FrameError } from './frames.ts';
 import type { Party } from './handshake.ts';
 import { type Address, Link, TIMES } from './link.ts';
 import { Listener, type ListenerOptions } from './listener.ts';
-import { Sender } from './sender.ts';
+import { framesOf, Sender } from './sender.ts';
 
 /** The contents of three PEM files: the server's certificate, its private key, and the certificate of the cluster's CA. */
 export interface Certificates {
@@ -17,7 +17,7 @@ export interface Certificates {
 interface PeersOptions extends Pick<ListenerOptions, 'party' | 'meet' | 'broken'> {
   readonly others: Readonly<Record<string, Address>>;
   readonly tls?: Certificates | undefined;
-  receive(from: string, envelopes: readonly Envelope[]): void;
+  receive(from: string, items: readonly WireItem[]): void;
   /** The directory that servers exchange before any message (see `Directory`). `text` returns a JSON object. */
   readonly directory?: { readonly isOpen: boolean; text(): string; merge(from: string, data: unknown): void };
 }
@@ -112,9 +112,15 @@ export class Peers {
     return this.links.get(name)?.isThere() === true;
   }
 
-  send(to: string, envelopes: readonly Envelope[]): void {
+  /** See `Link.takesSignals`. */
+  takesSignals(name: string): boolean {
+    return this.links.get(name)?.takesSignals === true;
+  }
+
+  send(to: string, items: readonly WireItem[]): void {
     this.inform(to);
-    this.senders.get(to)?.send(envelopes);
+    if (this.takesSignals(to)) this.links.get(to)?.sendAll(framesOf(items).map((frame) => JSON.stringify(frame)));
+    else this.senders.get(to)?.send(items);
   }
 
   async close(): Promise<void> {
@@ -126,8 +132,8 @@ export class Peers {
   /** @throws FrameError */
   private take(from: string, data: unknown): void {
     const { directory, receive } = this.options;
-    const envelopes = decodeEnvelopes(data);
-    if (envelopes !== undefined) receive(from, envelopes);
+    const items = decodeWireItems(data);
+    if (items !== undefined) receive(from, items);
     else if (directory !== undefined && typeof data === 'object' && !Array.isArray(data)) directory.merge(from, data);
     else throw new FrameError('what no server sends');
   }

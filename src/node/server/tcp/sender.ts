@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLong, lengthOf } from '../../../replica/length.ts';
-import type { Envelope } from '../world/envelope.ts';
+import { isLong, lengthOf } from '../../../replica/links/length.ts';
+import type { WireItem } from '../world/envelope.ts';
 import { MAX_WAITING } from './connection.ts';
 import type { Link } from './link.ts';
 
@@ -40,11 +40,23 @@ const PIECE = 2 ** 16;
 /** The first long message of a turn is sent at once if it is below this length, because clients may be waiting for its entries. */
 const AT_ONCE = 2 ** 21;
 
-/** Sends messages to one server. Later messages, in particular heartbeats, may overtake a long one. */
+/** Ends a frame after each packet, because the receiver sees a frame only when it is complete. */
+export function framesOf(items: readonly WireItem[]): readonly (readonly WireItem[])[] {
+  const frames: WireItem[][] = [];
+  let start = 0;
+  for (const [n, { kind }] of items.entries()) {
+    if (kind !== 'bundle' && kind !== 'part' && n < items.length - 1) continue;
+    frames.push(items.slice(start, n + 1));
+    start = n + 1;
+  }
+  return frames;
+}
+
+/** Sends messages to a server of a release without flow control. Later messages, in particular heartbeats, may overtake a long one. */
 export class Sender {
   private readonly link: Link;
   /** The long messages that are not sent yet. `length` is their total length. */
-  private readonly waiting: Envelope[] = [];
+  private readonly waiting: WireItem[] = [];
   private length = 0;
   private isWriting = false;
 
@@ -53,7 +65,7 @@ export class Sender {
   }
 
   /** Sends envelopes in frames of about `PORTION` characters, because a whole turn could exceed the maximum string length. */
-  send(envelopes: readonly Envelope[]): void {
+  send(envelopes: readonly WireItem[]): void {
     let [texts, length]: [string[], number] = [[], 0];
     let hasLong = false;
     const flush = (): void => {
@@ -79,7 +91,7 @@ export class Sender {
   }
 
   /** Queues a long message, or drops it if the queue is full. */
-  private wait(envelope: Envelope): void {
+  private wait(envelope: WireItem): void {
     if (this.length > MAX_WAITING) return;
     this.waiting.push(envelope);
     this.length += lengthOf(envelope);

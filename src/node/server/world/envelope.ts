@@ -1,5 +1,6 @@
 import type { LoggedRequest, ReadRequest, Reply } from '../../../client/index.ts';
 import { propertiesOf } from '../../../core/assert.ts';
+import { isSignal, type Signal } from '../../../replica/links/signals.ts';
 
 /** The envelopes that servers exchange: protocol messages, and client requests with their replies. */
 
@@ -98,6 +99,9 @@ export type Envelope = (
 ) &
   Announcement;
 
+/** What a connection carries. */
+export type WireItem = Envelope | Signal<unknown>;
+
 export type Send = (to: string, envelope: Envelope) => void;
 
 const isIndex = (x: unknown): x is number => Number.isSafeInteger(x) && Number(x) >= 0;
@@ -153,4 +157,9 @@ function isEnvelope(x: unknown): x is Envelope {
  */
 export function decodeEnvelopes(x: unknown): readonly Envelope[] | undefined {
   return Array.isArray(x) && x.every(isEnvelope) ? x : undefined;
+}
+
+/** Like `decodeEnvelopes`, for a frame that may contain signals too. */
+export function decodeWireItems(x: unknown): readonly WireItem[] | undefined {
+  return Array.isArray(x) && x.every((item) => isEnvelope(item) || isSignal(item)) ? x : undefined;
 }

@@ -7,7 +7,7 @@ import type { Party } from '../../../../../src/node/server/tcp/handshake.ts';
 import { TIMES } from '../../../../../src/node/server/tcp/link.ts';
 import { MAX_STRANGERS } from '../../../../../src/node/server/tcp/listener.ts';
 import { type Certificates, Peers } from '../../../../../src/node/server/tcp/peers.ts';
-import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
+import type { Envelope, WireItem } from '../../../../../src/node/server/world/envelope.ts';
 
 const HOST = '127.0.0.1';
 const closing: (() => Promise<void> | void)[] = [];
@@ -21,7 +21,7 @@ interface Side {
   readonly peers: Peers;
   readonly party: Party;
   readonly port: number;
-  readonly received: (readonly [from: string, Envelope])[];
+  readonly received: (readonly [from: string, WireItem])[];
   readonly broken: string[];
 }
 
@@ -40,7 +40,7 @@ async function side(
   { party: changes = {}, tls, unwelcome, port: wanted = 0 }: Changes = {},
 ): Promise<Side> {
   const party = { self, store: `the store of ${self}`, joined: true, agreed: { cluster: 'c', protocol: 'raft' }, ...changes };
-  const received: (readonly [string, Envelope])[] = [];
+  const received: (readonly [string, WireItem])[] = [];
   const broken: string[] = [];
   const peers = new Peers({
     party,

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { MAX_WAITING } from '../../../../../src/node/server/tcp/connection.ts';
 import type { Link } from '../../../../../src/node/server/tcp/link.ts';
 import { piecesOf, Sender } from '../../../../../src/node/server/tcp/sender.ts';
-import { isLong } from '../../../../../src/replica/length.ts';
+import { isLong } from '../../../../../src/replica/links/length.ts';
 
 const data = fc.jsonValue({ maxDepth: 4, stringUnit: 'binary' });
 

@@ -1,6 +1,9 @@
-import { asRecord } from '../core/assert.ts';
+import { asRecord } from '../../core/assert.ts';
 
 /** Estimates the JSON length of plain data without serializing it. */
+
+/** A typical length of a number. */
+const SCALAR = 5;
 
 /** Whether the estimated length exceeds `limit`. The walk stops as soon as it does. */
 export function isLong(x: unknown, limit: number): boolean {
@@ -14,9 +17,9 @@ export function lengthOf(x: unknown): number {
 /** Subtracts the length of the data from `left`, and stops once the result is negative. */
 function rest(x: unknown, left: number): number {
   if (typeof x === 'string') return left - x.length;
-  if (typeof x !== 'object' || x === null) return left - 1;
+  if (typeof x !== 'object' || x === null) return left - SCALAR;
   // This runs for every message, so it avoids the array that `Object.values` allocates.
   if (Array.isArray(x)) for (let n = 0; n < x.length && left >= 0; n++) left = rest(x[n], left - 1);
-  else for (const key in x) if (left >= 0) left = rest(asRecord(x)[key], left - 1);
+  else for (const key in x) if (left >= 0) left = rest(asRecord(x)[key], left - key.length - 1);
   return left;
 }

@@ -1,0 +1,90 @@
+/** Puts a server's envelopes through its `Links`, which all of its groups share. It sits between the server and TCP or the simulated network. */
+import type { Payload } from '../../replica/contract/runnable.ts';
+import { Links, type LinksOptions } from '../../replica/links/links.ts';
+import { isSignal } from '../../replica/links/signals.ts';
+import type { Loop } from '../../replica/loop.ts';
+import type { Replica } from '../../replica/replica.ts';
+import { decodeEnvelopes, type Envelope, NO_GROUP, type WireItem } from './world/envelope.ts';
+import type { Cancel, World } from './world/world.ts';
+
+export interface TrafficOptions extends Pick<LinksOptions<Envelope>, 'sizes' | 'election' | 'takesSignals' | 'transmit'> {
+  /** Differs at each start of the server. */
+  readonly run: string;
+  readonly world: Pick<World, 'now' | 'after'>;
+  readonly groups: readonly { readonly loop: Pick<Loop<unknown>, 'delayed'>; readonly replica: Replica }[];
+  deliver(from: string, envelopes: readonly Envelope[]): void;
+}
+
+export class Traffic {
+  private readonly options: TrafficOptions;
+  private readonly links: Links<Envelope>;
+  private cancelTick: Cancel | undefined;
+  private isClosed = false;
+
+  constructor(options: TrafficOptions) {
+    this.options = options;
+    this.links = new Links<Envelope>({
+      ...options,
+      now: () => options.world.now(),
+      originOf: () => options.run,
+      payloadOf: (envelope) => {
+        const payload = this.payloadOf(envelope);
+        return payload && { name: `${envelope.kind} ${envelope.group} ${payload.name}`, heldUntil: payload.heldUntil };
+      },
+      delayed: (peer, delay) => {
+        for (const { loop } of options.groups) loop.delayed(peer, delay);
+      },
+    });
+  }
+
+  send(to: string, envelopes: readonly Envelope[]): void {
+    this.links.send(to, envelopes);
+    this.tickLater();
+  }
+
+  receive(from: string, items: readonly WireItem[]): void {
+    const envelopes: Envelope[] = [];
+    for (const item of items) {
+      if (isSignal(item)) envelopes.push(...(decodeEnvelopes(this.links.receive(from, item)) ?? []));
+      else envelopes.push(item);
+    }
+    if (envelopes.some(({ kind, group }) => kind === 'refusal' && group !== NO_GROUP)) this.links.refusedBy(from);
+    if (envelopes.length > 0) this.options.deliver(from, envelopes);
+    this.tickLater();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.cancelTick?.();
+  }
+
+  private payloadOf(envelope: Envelope): Payload | undefined {
+    switch (envelope.kind) {
+      case 'protocol':
+        return this.options.groups[envelope.group]?.replica.payloadOf(envelope.m);
+      case 'chunk':
+        return { name: envelope.name, heldUntil: 'handled' };
+      case 'request': {
+        const { request } = envelope;
+        if (request.type === 'RegisterRequest') return undefined;
+        if (request.type === 'ReadRequest') return { name: `${request.client} ${request.serial}`, heldUntil: 'handled' };
+        return { name: `${request.client} ${request.session} ${request.serial}`, heldUntil: 'committed' };
+      }
+      case 'reply': {
+        const { reply } = envelope;
+        return reply.type === 'Answer' ? { name: `${reply.client} ${reply.serial}`, heldUntil: 'handled' } : undefined;
+      }
+      default:
+        return undefined;
+    }
+  }
+
+  private tickLater(): void {
+    if (this.cancelTick !== undefined || this.isClosed || !this.links.needsTick) return;
+    this.cancelTick = this.options.world.after(this.links.period, () => {
+      this.cancelTick = undefined;
+      this.links.tick();
+      this.tickLater();
+    });
+  }
+}

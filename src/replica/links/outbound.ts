@@ -1,0 +1,228 @@
+/** The sending end of a link. It keeps the queue and the window, and drops copies of data that is on its way. */
+import type { Payload } from '../contract/runnable.ts';
+import { lengthOf } from './length.ts';
+import { type Packet, type Probe, type Receipt, type Sizes, TICKS } from './signals.ts';
+import { partsOf, textOf } from './text.ts';
+
+export interface OutboundOptions<T> {
+  readonly sizes: Sizes;
+  /** The election timeout, in milliseconds. */
+  readonly election: number;
+  /** Identifies the data in a message that its sender may repeat. */
+  payloadOf(message: T): Payload | undefined;
+  /**
+   * Tells this text from those of the sender's earlier runs, whose packets had the same numbers. Otherwise a receiver could join parts of
+   * two messages.
+   */
+  originOf(text: string): string;
+}
+
+/** A bundle of messages, or one large message. It arrives whole or not at all. */
+interface Shipment<T> {
+  readonly messages: T[];
+  readonly payloads: Payload[];
+  readonly queuedAt: number;
+  length: number;
+  /** The number of its packets that no receipt has confirmed. */
+  unconfirmed: number;
+  hasConfirmedPart: boolean;
+  isFinished: boolean;
+}
+
+interface Pending<T> {
+  readonly packet: Packet<T>;
+  readonly shipment: Shipment<T>;
+  sentAt: number;
+}
+
+/** A link counts as busy while this many full packets are in flight. Many copies of small messages could then overload it too. */
+const BUSY_PACKETS = 4;
+/** Copies are dropped for at most this many election timeouts after the data has arrived, because its answer may be lost. */
+const MAX_HOLD = 10;
+/** A longer message travels whole, because its text could exceed the longest possible string. */
+const MAX_TEXT = 2 ** 28;
+
+export class Outbound<T extends object> {
+  private readonly options: OutboundOptions<T>;
+  private queue: Shipment<T>[] = [];
+  private queuedLength = 0;
+  /** The packets that leave before the queue: lost parts, and the rest of the current shipment. */
+  private unsent: Pending<T>[] = [];
+  /** By their numbers, oldest first. */
+  private readonly inFlight: Map<number, Pending<T>> = new Map();
+  private inFlightLength = 0;
+  /** The names of the payloads that are queued or in flight. */
+  private readonly underWay: Set<string> = new Set();
+  /** For each payload that has arrived, the time until which copies are still dropped. */
+  private readonly arrived: Map<string, number> = new Map();
+  private numbers = 0;
+
+  constructor(options: OutboundOptions<T>) {
+    this.options = options;
+  }
+
+  get isSending(): boolean {
+    return this.inFlight.size > 0;
+  }
+
+  get isIdle(): boolean {
+    return !this.isSending && this.arrived.size === 0;
+  }
+
+  /**
+   * Returns what to transmit now.
+   * @param isPeerBusy whether a large message of the peer is arriving. A repeated request may wait behind it, and must not be answered twice.
+   */
+  send(messages: readonly T[], now: number, isPeerBusy: boolean): readonly (T | Packet<T>)[] {
+    const { small, packet, window } = this.options.sizes;
+    const lengths = messages.map(lengthOf);
+    const isBusy = isPeerBusy || this.inFlightLength >= Math.min(window, BUSY_PACKETS * packet);
+    if (!isBusy && lengths.every((length) => length < small) && lengths.reduce((a, b) => a + b, 0) < packet) return messages;
+    const huge: T[] = [];
+    for (const [n, message] of messages.entries()) {
+      const length = lengths[n] ?? 0;
+      const payload = isBusy || length >= small ? this.options.payloadOf(message) : undefined;
+      if (length > MAX_TEXT) huge.push(message);
+      else if (this.hasRoomFor(length) && !(payload && this.isCopy(payload, now))) this.enqueue(message, length, payload, now);
+    }
+    return [...this.fillWindow(now), ...huge];
+  }
+
+  /** Handles a receipt. Returns the time at which its last packet was queued, if it confirms any. */
+  confirm({ numbers, completing, probes }: Receipt, now: number): number | undefined {
+    let queuedAt: number | undefined;
+    for (const number of numbers) {
+      const shipment = this.leaveWindow(number);
+      if (shipment === undefined) continue;
+      queuedAt = shipment.queuedAt;
+      shipment.unconfirmed -= 1;
+      shipment.hasConfirmedPart = true;
+      const isComplete = completing.includes(number);
+      if (isComplete) for (const payload of shipment.payloads) this.hold(payload, now - queuedAt, now);
+      if (isComplete || shipment.unconfirmed === 0) this.finish(shipment);
+    }
+    // A probe from the future belongs to an earlier run.
+    for (const sentAt of probes) if (sentAt <= now) this.loseUntil(sentAt - this.tolerance);
+    return queuedAt;
+  }
+
+  /** Returns the packets that fit into the window. */
+  fillWindow(now: number): readonly Packet<T>[] {
+    const packets: Packet<T>[] = [];
+    while (this.inFlightLength < this.options.sizes.window) {
+      if (this.unsent.length === 0) this.packNext();
+      const next = this.unsent.shift();
+      if (next === undefined) break;
+      if (next.shipment.isFinished) continue;
+      next.sentAt = now;
+      this.inFlight.set(next.packet.number, next);
+      this.inFlightLength += next.packet.length;
+      packets.push(next.packet);
+    }
+    return packets;
+  }
+
+  /** Returns a probe if a receipt is overdue. */
+  tick(now: number): readonly Probe[] {
+    for (const [name, until] of this.arrived) if (until <= now) this.arrived.delete(name);
+    const [oldest] = this.inFlight.values();
+    return oldest !== undefined && now - oldest.sentAt >= this.tolerance ? [{ kind: 'probe', sentAt: now }] : [];
+  }
+
+  forgetArrivals(): void {
+    this.arrived.clear();
+  }
+
+  /** Drops all messages. The numbers go on, because old packets may still arrive. */
+  clear(): void {
+    this.queue = [];
+    this.queuedLength = 0;
+    this.unsent = [];
+    this.inFlight.clear();
+    this.inFlightLength = 0;
+    this.underWay.clear();
+    this.arrived.clear();
+  }
+
+  /** A probe may overtake the packets of the last tick without making them count as lost. */
+  private get tolerance(): number {
+    return this.options.election / TICKS;
+  }
+
+  private isCopy({ name }: Payload, now: number): boolean {
+    return this.underWay.has(name) || now < (this.arrived.get(name) ?? now);
+  }
+
+  /** Heartbeats and votes still fit into a queue that large messages have filled. */
+  private hasRoomFor(length: number): boolean {
+    const { small, queue, window } = this.options.sizes;
+    return this.queuedLength < (length < small ? queue + 2 * window : queue);
+  }
+
+  private enqueue(message: T, length: number, payload: Payload | undefined, now: number): void {
+    const { packet, window } = this.options.sizes;
+    let last = this.queue.at(-1);
+    if (last === undefined || last.length + length > packet) {
+      last = { messages: [], payloads: [], queuedAt: now, length: 0, unconfirmed: 0, hasConfirmedPart: false, isFinished: false };
+      this.queue.push(last);
+    }
+    last.messages.push(message);
+    last.length += length;
+    // One huge snapshot must not take the room of small messages.
+    this.queuedLength += Math.min(length, window);
+    if (payload === undefined) return;
+    last.payloads.push(payload);
+    this.underWay.add(payload.name);
+  }
+
+  private packNext(): void {
+    const shipment = this.queue.shift();
+    if (shipment === undefined) return;
+    this.queuedLength -= Math.min(shipment.length, this.options.sizes.window);
+    this.unsent = this.packetsOf(shipment).map((packet) => ({ packet, shipment, sentAt: 0 }));
+    shipment.unconfirmed = this.unsent.length;
+  }
+
+  private packetsOf({ messages, length, queuedAt }: Shipment<T>): readonly Packet<T>[] {
+    const { packet } = this.options.sizes;
+    const [only] = messages;
+    if (length <= packet || only === undefined) return [{ kind: 'bundle', number: this.numbers++, queuedAt, length, messages }];
+    const whole = textOf(only);
+    const parts = partsOf(whole, packet);
+    const common = { kind: 'part', queuedAt, name: `${this.options.originOf(whole)} ${this.numbers}`, count: parts.length } as const;
+    return parts.map((text, index) => ({ ...common, number: this.numbers++, length: text.length, index, text }));
+  }
+
+  private leaveWindow(number: number): Shipment<T> | undefined {
+    const sent = this.inFlight.get(number);
+    this.inFlight.delete(number);
+    this.inFlightLength -= sent?.packet.length ?? 0;
+    return sent?.shipment;
+  }
+
+  /**
+   * Gives up on the packets that were sent until this time. The parts of a message that has partly arrived are sent again, or a lossy link
+   * would never deliver a large message. Any other message is left to its sender, which knows whether it is still needed.
+   */
+  private loseUntil(time: number): void {
+    const lost = [...this.inFlight.values()].filter(({ sentAt }) => sentAt <= time);
+    for (const { packet, shipment } of lost) {
+      this.leaveWindow(packet.number);
+      if (!shipment.hasConfirmedPart) this.finish(shipment);
+    }
+    if (lost.length > 0) this.unsent = [...lost, ...this.unsent];
+  }
+
+  /** @param transit how long the payload took to arrive. A command then needs about as long again to reach the followers. */
+  private hold({ name, heldUntil }: Payload, transit: number, now: number): void {
+    if (heldUntil === 'arrived') return;
+    const { election } = this.options;
+    this.arrived.set(name, now + (heldUntil === 'handled' ? election : Math.min(election + 2 * transit, MAX_HOLD * election)));
+  }
+
+  private finish(shipment: Shipment<T>): void {
+    if (shipment.isFinished) return;
+    shipment.isFinished = true;
+    for (const { name } of shipment.payloads) this.underWay.delete(name);
+  }
+}
