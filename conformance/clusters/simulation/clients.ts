@@ -170,11 +170,17 @@ export class Clients implements Workload {
 
   private begin(client: Client, op: Op): void {
     const call = this.cluster.replayOf(client.group).begin(client.name);
-    const sent = withExtras(op, call.ticket, ' '.repeat(op.type !== 'get' && call.ticket % 5 === 0 ? this.cluster.mix.padding : 0));
+    const sent = withExtras(op, call.ticket, op.type === 'get' ? '' : this.paddingFor(client, call));
     const asked: Asked = { client: client.name, op, asked: ++this.moment, call, sent };
     client.waiting = asked;
     this.record.push(asked);
     this.ask(client, asked);
+  }
+
+  /** A client with its own session sends no large command, because its own retries would count as needless copies. */
+  private paddingFor({ ownsSession }: Client, { ticket }: Call): string {
+    const { padding, mix } = this.cluster;
+    return padding === undefined || ownsSession ? ' '.repeat(ticket % 5 === 0 ? mix.padding : 0) : padding();
   }
 
   /** Picks a random operation. Every written value is unique, so a read identifies the write that it saw. */

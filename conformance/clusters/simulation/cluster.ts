@@ -65,6 +65,8 @@ export class Cluster {
   readonly groups: readonly GroupChecks[];
   /** Set until the founder of a restored cluster has saved its state. Nobody can call it before. */
   isRestoring: boolean;
+  /** With slow links, returns the padding of the next command. */
+  padding: (() => string) | undefined;
 
   /** @param restored returns the first state of a restored cluster */
   constructor(options: ClusterOptions, mix: Mix, subject: Subject<unknown, unknown, unknown>, driver: Driver, restored?: () => unknown) {

@@ -240,7 +240,10 @@ export class Members implements Workload {
     const timeout = random.chance(0.15) ? random.between(0.01, 20) : undefined;
     let outcome: Outcome;
     try {
-      const result = await member.submit({ ticket: call.ticket, command }, { timeout });
+      const result = await member.submit(
+        { ticket: call.ticket, command, ...(cluster.padding && { padding: cluster.padding() }) },
+        { timeout },
+      );
       outcome = { result: dataOf(result, user.machine.codec?.result, 'result') };
     } catch (error) {
       if (!(error instanceof RejectedError)) return this.failed(call, error);

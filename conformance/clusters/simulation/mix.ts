@@ -88,6 +88,9 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
   const operations = OPERATIONS.filter((kind) =>
     kind === 'mixed-leases' ? mayLeaveSpecification : operator.chance(kind === 'slow-apply' ? 0.8 : 0.5),
   );
+  const slowLink = randomOf(seed, 'slow link').chance(0.25) && !without.includes('slow-link') ? ['slow-link' as const] : [];
+  // The clients' small commands alone must not overload a slow link.
+  const leastPause = slowLink.length > 0 ? election / 2 : 0;
   return {
     nodes: seed % 3 === 0 ? 5 : 3,
     server: tuningOf(election, random),
@@ -95,7 +98,7 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
     leaseReads: random.chance(0.5),
     machine: random.chance(0.5) ? random.pick(SAMPLE_MACHINES) : undefined,
     // Busy clients would use up the steps within a few terms.
-    pause: isTargeted ? election * random.pick([0.5, 2, 4, 8]) : random.pick([30, 100, 300, 1000]),
+    pause: isTargeted ? election * random.pick([0.5, 2, 4, 8]) : Math.max(leastPause, random.pick([30, 100, 300, 1000])),
     changes,
     padding: randomOf(seed, 'padding').pick([0, 0, 9000]),
     preference: randomOf(seed, 'preference').pick([0, 0.4, 1]),
@@ -104,7 +107,7 @@ export function mixOf(seed: number, without: readonly FaultKind[]): Mix {
     operations: operations.filter((kind) => !without.includes(kind)),
     haste: operator.pick([0, 0.3, 0.6]),
     // Faults that come much faster than elections only keep the servers restarting.
-    plan: { ...plan, gap: Math.max(plan.gap, election * (isTargeted ? 10 : 0.3)) },
+    plan: { ...plan, kinds: [...plan.kinds, ...slowLink], gap: Math.max(plan.gap, election * (isTargeted ? 10 : 0.3)) },
     hasBlackout: has('crash', 0.4),
     hasOldFolders: mayLeaveSpecification && !without.includes('old-folder'),
     messages: {

@@ -23,6 +23,7 @@ import { Operators } from './operators.ts';
 import { type Activity, FEATURES, type Feature } from './pairs.ts';
 import { Progress } from './progress.ts';
 import { type ServerHooks, Servers } from './servers.ts';
+import { SlowLinks } from './slow-links.ts';
 import { loadMachine } from './user-machine.ts';
 
 /** One simulated run. Its seed determines the settings, the clients, the operators and the faults. */
@@ -84,6 +85,8 @@ const MAX_RECOVERY_MS = 60_000;
 const POLL_MS = 10;
 /** The clients stop after this many more operations have been answered. */
 const ANSWERS_AFTER_FAULTS = 8;
+/** Slow links are judged for `length` election timeouts, once the cluster has been calm for `after` of them. */
+const TRIAL = { after: 2, length: 15 } as const;
 
 /** Runs one seed. If its operator restores a backup, the new cluster runs after the old one, and writes no trace logs. */
 export async function simulate(options: RunOptions): Promise<RunReport> {
@@ -138,6 +141,7 @@ class Run implements Driver {
   private readonly random: Random;
   private readonly deployment: Deployment;
   private readonly addresses: Addresses | undefined;
+  private readonly slowLinks: SlowLinks | undefined;
   private readonly progress: Progress;
   private readonly servers: Pick<Servers<unknown, unknown, unknown, Tagged, unknown>, 'start' | 'look' | 'rolledBack'>;
   private readonly workload: Workload;
@@ -160,6 +164,9 @@ class Run implements Driver {
     const version = user === undefined && !operations.includes('upgrade') ? subject.lastVersion : (backup?.().version ?? 1);
     this.deployment = new Deployment(cluster, subject, version);
     this.addresses = user !== undefined && operations.includes('move') ? new Addresses(cluster) : undefined;
+    const slowLinks = mix.plan.kinds.includes('slow-link') ? new SlowLinks(cluster) : undefined;
+    this.slowLinks = slowLinks;
+    cluster.padding = slowLinks && (() => slowLinks.padding());
     this.servers = withProtocol<Run['servers']>(options.protocol, (runnable, traced) => new Servers(runnable, traced, cluster, options));
 
     const programs = user && new Members(cluster, user, this.addresses);
@@ -219,7 +226,11 @@ class Run implements Driver {
     this.cluster.faults.bootLater(name);
   }
 
-  start(name: string, { chunks, ...given }: World): Node {
+  start(name: string, world: World): Node {
+    return this.slowLinks?.start(world, (own) => this.startServer(name, own)) ?? this.startServer(name, world);
+  }
+
+  private startServer(name: string, { chunks, ...given }: World): Node {
     const faulty = { ...given, ...(this.cluster.mix.hasChunks && chunks && { chunks }), send: this.oldMessages.sender(name, given.send) };
     const { app, world } = this.deployment.program(name, faulty);
     const { settings, version } = this.deployment.of(name);
@@ -287,10 +298,10 @@ class Run implements Driver {
 
   /** Waits after the faults until every client is answered and all members have caught up with the leader. @throws Violation */
   private async recover(): Promise<void> {
-    const { workload } = this;
-    const { machines } = this.cluster;
+    const { workload, slowLinks } = this;
+    const { machines, settings } = this.cluster;
     let time = machines.now;
-    const end = time + MAX_RECOVERY_MS;
+    let end = time + MAX_RECOVERY_MS;
     const wait = async (what: string, isDone: () => boolean): Promise<void> => {
       do {
         if (time >= end)
@@ -301,6 +312,19 @@ class Run implements Driver {
     };
     const answered = workload.answered + ANSWERS_AFTER_FAULTS;
     await wait('hardly any client gets an answer', () => workload.answered >= answered);
+    if (slowLinks !== undefined) {
+      // Calm must last, because a timeout that a fault has caused may still be on its way.
+      let calmSince = time;
+      await wait('the slow links still keep a member from its leader', () => {
+        if (!slowLinks.isCalm()) calmSince = time;
+        return time - calmSince >= TRIAL.after * settings.election;
+      });
+      slowLinks.beginTrial();
+      time += TRIAL.length * settings.election;
+      end += TRIAL.length * settings.election;
+      await this.advance(time);
+      slowLinks.endTrial();
+    }
     workload.end();
     await wait('clients wait', () => workload.waiting === 0);
     // The target is fixed, because the renewals of short sessions keep the log growing.

@@ -12,10 +12,11 @@ export const LAST_VERSION = 5;
 /** This version changes only the state, and keeps the codecs of commands and results. */
 const STATE_ONLY = 3;
 
-/** A command with the number of its call. The user's `apply` and codec do not see the ticket. */
+/** A command with the number of its call. The user's `apply` and codec see neither the ticket nor the padding. */
 export interface Ticketed {
   readonly ticket: number;
   readonly command: unknown;
+  readonly padding?: string;
 }
 
 const labelOf = (x: unknown): unknown => read.peek(x, 'ofVersion') ?? 1;

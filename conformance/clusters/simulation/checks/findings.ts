@@ -45,6 +45,7 @@ export const SITUATIONS = [
   'command-logged-twice',
   'library-call-answered',
   'entries-from-follower',
+  'slow-links-judged',
 ] as const;
 
 export type Situation = (typeof SITUATIONS)[number];

@@ -1,13 +1,14 @@
 import { type Random, randomOf } from '../../../replica/random.ts';
-import { CALM, type Conditions, type Machines, type Process, type WriteFault } from './machines.ts';
+import type { Machines, Process, WriteFault } from './machines.ts';
+import { CALM, type Conditions } from './network.ts';
 
 /**
  * Injects faults into a simulation. Each seed enables only some kinds of faults, each with its own intensity, because a run with all faults at once
  * makes too little progress to find bugs (swarm testing, Groce et al. 2012).
  */
 
-/** Faults that last for the whole run. */
-export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift'] as const;
+/** Faults that last for the whole run. No plan draws `slow-link`, because it needs the clients of conformance/clusters/simulation. */
+export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift', 'slow-link'] as const;
 /** Faults that start at some moment and end later. */
 const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
 /** Faults that depend on the servers' states. conformance/clusters/simulation injects them. */
@@ -52,7 +53,7 @@ function magnitude(random: Random, least: number, most: number): number {
 /** Derives a plan from a seed. @param without kinds of faults to leave out, which does not change the rest of the plan */
 export function planOf(seed: number, without: readonly FaultKind[] = []): Plan {
   const random = randomOf(seed, 'plan');
-  const all: readonly FaultKind[] = [...NOISES, ...EPISODES];
+  const all: readonly FaultKind[] = [...NOISES.filter((kind) => kind !== 'slow-link'), ...EPISODES];
   const drawn = all.filter(() => random.chance(0.4));
   const chosen = drawn.some((kind) => EPISODES.some((e) => e === kind)) ? drawn : [...drawn, random.pick(EPISODES)];
   const kinds = chosen.filter((kind) => !without.includes(kind));

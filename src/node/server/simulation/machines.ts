@@ -4,75 +4,9 @@ import type { Identity } from '../disk/identity.ts';
 import { compareKeys } from '../disk/records.ts';
 import type { Envelope } from '../world/envelope.ts';
 import type { Cancel, Change, ChunkStore, Done, Key, World } from '../world/world.ts';
+import { Network } from './network.ts';
 
 /** Simulated machines with clocks, disks and a network, all determined by a seed. Events happen one at a time, and take no simulated time. */
-
-/** The network conditions between two machines. Times are in milliseconds. */
-export interface Conditions {
-  /** The minimum delay of a message. Most delays are closer to it than to `most`. */
-  readonly least: number;
-  readonly most: number;
-  readonly loss: number;
-  readonly duplication: number;
-  /** The probability that a message is delayed by up to `late`, so that later messages overtake it. */
-  readonly lateness: number;
-  readonly late: number;
-}
-
-/** A fast local network without faults. */
-export const CALM: Conditions = { least: 0.1, most: 1, loss: 0, duplication: 0, lateness: 0, late: 0 };
-
-/** Decides which messages arrive, and when. */
-export class Network {
-  conditions: Conditions = CALM;
-  /** For each blocked link, written `from>to`, the number of partitions that block it. */
-  private readonly cuts: Map<string, number> = new Map();
-  private readonly random: Random;
-
-  constructor(random: Random) {
-    this.random = random;
-  }
-
-  /** Blocks these links. Returns a function that restores them, and is safe to call twice. */
-  cut(ways: readonly (readonly [from: string, to: string])[]): () => void {
-    for (const [from, to] of ways) this.count(from, to, 1);
-    let isCut = true;
-    return () => {
-      if (isCut) for (const [from, to] of ways) this.count(from, to, -1);
-      isCut = false;
-    };
-  }
-
-  /** Blocks all links between two sides, in both directions. */
-  separate(side: readonly string[], rest: readonly string[]): () => void {
-    return this.cut(side.flatMap((a) => rest.flatMap((b) => [[a, b] as const, [b, a] as const])));
-  }
-
-  isCut(from: string, to: string): boolean {
-    return this.cuts.size > 0 && this.cuts.has(`${from}>${to}`);
-  }
-
-  /** Returns the delay of each copy of a message, in milliseconds. An empty list means that the message is lost. */
-  delays(from: string, to: string): readonly number[] {
-    const { loss, duplication } = this.conditions;
-    if (this.isCut(from, to)) return [];
-    if (this.random.chance(loss)) return [];
-    return this.random.chance(duplication) ? [this.delay(), this.delay()] : [this.delay()];
-  }
-
-  private count(from: string, to: string, by: number): void {
-    const way = `${from}>${to}`;
-    const count = (this.cuts.get(way) ?? 0) + by;
-    if (count === 0) this.cuts.delete(way);
-    else this.cuts.set(way, count);
-  }
-
-  private delay(): number {
-    const { least, most, lateness, late } = this.conditions;
-    if (this.random.chance(lateness)) return this.random.between(most, late);
-    return least + (most - least) * this.random.next() ** 3;
-  }
-}
 
 /** A process on a simulated machine. */
 export interface Process {
@@ -354,7 +288,7 @@ export class Machines<P extends Process> {
       send: (to, envelopes) => {
         if (machine.run !== run) return;
         const text = JSON.stringify(envelopes);
-        for (const delay of this.network.delays(machine.name, to)) this.deliver(machine.name, to, text, delay);
+        for (const delay of this.network.delays(machine.name, to, text.length, this.time)) this.deliver(machine.name, to, text, delay);
       },
       disk: {
         read: () => machine.records.read(),

@@ -2,7 +2,7 @@
 import { type Mix, mixOf } from '../../../../conformance/clusters/simulation/mix.ts';
 import { type RunOptions, simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { planOf } from '../../../../src/node/server/simulation/faults.ts';
-import { CALM } from '../../../../src/node/server/simulation/machines.ts';
+import { CALM } from '../../../../src/node/server/simulation/network.ts';
 
 /** The lines of each server's log. */
 export type Logs = ReadonlyMap<string, readonly string[]>;

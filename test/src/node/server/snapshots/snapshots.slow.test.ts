@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Server } from '../../../../../src/node/server/contract/server.ts';
 import { createServer } from '../../../../../src/node/server/create-server.ts';
-import { CALM, Machines } from '../../../../../src/node/server/simulation/machines.ts';
+import { Machines } from '../../../../../src/node/server/simulation/machines.ts';
+import { CALM } from '../../../../../src/node/server/simulation/network.ts';
 import { Chunks } from '../../../../../src/node/server/snapshots/chunks.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
 import type { ChunkStore, World } from '../../../../../src/node/server/world/world.ts';

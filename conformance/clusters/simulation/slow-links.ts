@@ -1,0 +1,142 @@
+/**
+ * The fault `slow-link`. Every link has a bandwidth and a queue, the servers use their flow control, and some commands need several
+ * election timeouts to cross a link. All sizes are scaled down, so that a run stays cheap and still reaches the limits.
+ *
+ * Other faults justify resends and elections. So those are judged after the faults, while the links stay slow and the clients go on.
+ */
+import { asGiven } from '../../../src/core/assert.ts';
+import { framesOf } from '../../../src/node/server/tcp/sender.ts';
+import { Traffic } from '../../../src/node/server/traffic.ts';
+import type { World } from '../../../src/node/server/world/world.ts';
+import type { Sizes } from '../../../src/replica/links/signals.ts';
+import { isMember } from '../../../src/replica/outsiders.ts';
+import type { Random } from '../../../src/replica/random.ts';
+import { getOrCompute } from '../../support/index.ts';
+import { Violation } from './checks/findings.ts';
+import { allMembers, type Cluster, leadersOf, type Node } from './cluster.ts';
+
+/** The characters that a link carries in one election timeout, and those that its queue holds. */
+const CAPACITY = 100_000;
+const QUEUE = 10 * CAPACITY;
+const SIZES: Sizes = { small: 1000, packet: 4000, window: 2 * CAPACITY, queue: 4 * CAPACITY };
+
+/** The largest command takes this many election timeouts, as one of 4 MB does at 10 Mbit/s. */
+const LARGEST = 3.4;
+/** The share of a link's time that large commands take on average. */
+const LOAD = 0.3;
+/** Padding consists of blocks with unique labels, so that the wire shows each copy, whatever message carries it. */
+const BLOCK = 500;
+const LABELS = /<block \d+>/g;
+const MAX_COPIES = 1.5;
+/** One command more may be repeated, because a repeated request can cross its answer on any link. */
+const STRAY_BLOCKS = (LARGEST * CAPACITY) / BLOCK;
+
+/** The blocks that were sent to one server. */
+interface Received {
+  total: number;
+  readonly distinct: Set<string>;
+}
+
+export class SlowLinks {
+  private readonly cluster: Cluster;
+  private readonly random: Random;
+  private blocks = 0;
+  private nextLargeAt = 0;
+  /** Set while the links are judged. */
+  private trial: { readonly members: string; readonly leaders: string; readonly received: Map<string, Received> } | undefined;
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.random = cluster.random('slow links');
+    cluster.machines.network.capacity = { rate: CAPACITY / cluster.settings.election, queue: QUEUE };
+  }
+
+  /** Starts a server behind its flow control. */
+  start(world: World, start: (world: World) => Node): Node {
+    const node = start({ ...world, send: (to, envelopes) => traffic.send(to, envelopes) });
+    const { settings, groups } = node.server;
+    const traffic: Traffic = new Traffic({
+      sizes: SIZES,
+      election: settings.election,
+      run: settings.gateway.client,
+      world,
+      groups,
+      takesSignals: () => true,
+      transmit: (to, items) => {
+        this.count(settings.self, to, items);
+        for (const frame of framesOf(items)) world.send(to, asGiven(frame));
+      },
+      deliver: node.receive,
+    });
+    return { ...node, receive: (from, items) => traffic.receive(from, items) };
+  }
+
+  /** The padding of the next command, which is mostly empty. Large commands sometimes come in a row. */
+  padding(): string {
+    const { machines, settings } = this.cluster;
+    if (machines.now < this.nextLargeAt) return '';
+    const timeouts = LARGEST * this.random.next() ** 2;
+    if (this.random.chance(0.7)) this.nextLargeAt = machines.now + (timeouts * settings.election) / LOAD;
+    const length = Math.ceil((timeouts * CAPACITY) / BLOCK);
+    return Array.from({ length }, () => `<block ${this.blocks++}>`.padEnd(BLOCK)).join('');
+  }
+
+  /** Whether all members follow their leaders, and nothing that the faults began is still under way. */
+  isCalm(): boolean {
+    const { cluster } = this;
+    const isSettled = (_: unknown, g: number): boolean =>
+      allMembers(cluster, g, ({ loop: { view } }, { server }, { name, term, outgoing }) => {
+        const isRecovered = server.rollbacks.status(g).recovery === undefined;
+        return view.leader === name && view.term === term && outgoing === undefined && isRecovered;
+      });
+    return cluster.machines.now > cluster.machines.network.lateUntil && cluster.groups.every(isSettled);
+  }
+
+  beginTrial(): void {
+    this.cluster.say('the links are still slow, but nothing justifies a resend or an election');
+    this.trial = { members: this.members(), leaders: this.leaders(), received: new Map() };
+  }
+
+  /** Judges the time since `beginTrial`, unless a late action of an operator has restarted a server or changed the members. @throws Violation */
+  endTrial(): void {
+    const { trial, cluster } = this;
+    this.trial = undefined;
+    if (trial?.members !== this.members()) return;
+    if (trial.leaders !== this.leaders())
+      throw new Violation('liveness', 'LeaderStays', `slow links alone changed the leaders from ${trial.leaders} to ${this.leaders()}`);
+    // A member with preferences asks several sources on purpose.
+    if (cluster.mix.preference > 0) return;
+    for (const [name, { total, distinct }] of trial.received) {
+      const copies = total / distinct.size;
+      if (total - Math.min(distinct.size, STRAY_BLOCKS) > MAX_COPIES * distinct.size)
+        throw new Violation(
+          'liveness',
+          'SentOnce',
+          `${name} was sent ${copies.toFixed(1)} copies of large commands over links without loss`,
+        );
+    }
+    if (trial.received.size > 0) cluster.findings.count('slow-links-judged');
+  }
+
+  private count(from: string, to: string, items: readonly unknown[]): void {
+    if (this.trial === undefined) return;
+    // A removed server can only guess where to send its clients' commands.
+    if (!this.cluster.groups.every((_, g) => leadersOf(this.cluster.machines, g).every((view) => isMember(view, from)))) return;
+    for (const label of JSON.stringify(items).match(LABELS) ?? []) {
+      const received = getOrCompute(this.trial.received, to, () => ({ total: 0, distinct: new Set<string>() }));
+      received.total += 1;
+      received.distinct.add(label);
+    }
+  }
+
+  private members(): string {
+    const { machines, watch, groups } = this.cluster;
+    const runs = machines.names.map((name) => machines.process(name)?.server.settings.gateway.client);
+    return `${runs} ${groups.map((_, g) => watch.configurationsOf(g).length)}`;
+  }
+
+  private leaders(): string {
+    const leaders = this.cluster.groups.map((_, g) => leadersOf(this.cluster.machines, g)[0]);
+    return leaders.map((leader) => (leader === undefined ? 'none' : `${leader.name} in term ${leader.term}`)).join(', ');
+  }
+}

@@ -1,0 +1,49 @@
+/** The ordinary seeds that have slow links find each part of flow control missing. */
+import { afterEach, expect, it, vi } from 'vitest';
+import { mixOf } from '../../../../conformance/clusters/simulation/mix.ts';
+import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
+import { Commands } from '../../../../src/node/server/requests/leader.ts';
+import { Traffic } from '../../../../src/node/server/traffic.ts';
+import { Timers } from '../../../../src/replica/elections.ts';
+import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
+import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const SEEDS = Array.from({ length: 100 }, (_, n) => n + 1).filter((seed) => mixOf(seed, []).plan.kinds.includes('slow-link'));
+
+/** Makes a method do nothing in the calls that `when` selects. */
+function without(owner: object, name: string, when = (..._: never[]) => true) {
+  const methods = owner as Record<string, (...given: never[]) => unknown>;
+  const original = methods[name];
+  return () =>
+    vi.spyOn(methods, name).mockImplementation(function (this: unknown, ...given) {
+      return when(...given) ? undefined : original?.apply(this, given);
+    });
+}
+
+/** Both ends prevent this. The member never looks for other sources here, so all copies come from one. */
+function repeatedQueriesAreAnswered() {
+  without(pullRaft, 'payload')();
+  without(Timers.prototype, 'waitsForLink')();
+  vi.spyOn(pullRaft, 'withSyncSources').mockImplementation((c) => ({ ...c, sources: { preferred: [], interval: 1_000_000 } }));
+}
+
+it.each([
+  ['repeats its open slots', 'multi-paxos', 'SentOnce', without(multiPaxos, 'payload')],
+  ['answers each repeated query', 'pull-raft', 'SentOnce', repeatedQueriesAreAnswered],
+  ['asks other members for the entries on their way', 'pull-raft', 'SentOnce', without(Timers.prototype, 'waitsForLink')],
+  ['forwards a command again', 'raft', 'SentOnce', without(Traffic.prototype, 'payloadOf', ({ kind }) => kind === 'request')],
+  ['appends a retried command again', 'raft', 'SentOnce', without(Commands.prototype, 'appended')],
+  ['gives up on a busy leader', 'raft', 'LeaderStays', without(Timers.prototype, 'delayed', (_, __, { role }) => role !== 'leader')],
+  ['gives up on busy followers', 'raft', 'LeaderStays', without(Timers.prototype, 'delayed', (_, __, { role }) => role === 'leader')],
+] as const)('the simulator finds a server that %s (%s)', async (_, protocol, property, plant) => {
+  const violated = async (seed: number) => (await simulate({ protocol, nodes: 3, groups: 1, steps: 200, seed })).violation?.property;
+  plant();
+  let found: number | undefined;
+  for (const seed of SEEDS) found ??= (await violated(seed)) === property ? seed : undefined;
+  console.log('FOUND', _, found);
+  expect(found).toBeDefined();
+  vi.restoreAllMocks();
+  expect(await violated(found ?? 0)).toBeUndefined();
+});
