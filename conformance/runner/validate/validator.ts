@@ -327,7 +327,7 @@ export class Validator {
 
   /**
    * Decides whether a killed process's last turn took effect, from the disk contents that it logged on restart. If the turn was lost,
-   * the steps before its first disk change still count, and so do the messages that may be sent before the disk write.
+   * the steps that need no disk change still count, and so do the messages that may be sent before the disk write.
    */
   private atRestart(process: Process, after: Reached, restart: Event): Reached {
     const explained = (state: State): boolean => this.explainer.explain(process.id, state, restart, undefined).step !== undefined;
@@ -336,7 +336,14 @@ export class Validator {
       const { steps } = after;
       const kept = steps.findLastIndex(({ state }) => explained(state)) + 1;
       const early = steps.slice(kept).flatMap(({ sent }) => sent.filter((m) => this.spec.leavesEarly(m)));
-      return { state: steps[kept - 1]?.state ?? this.state, shown: process.shown, steps: steps.slice(0, kept), early };
+      let state = steps[kept - 1]?.state ?? this.state;
+      // A raw node may append an entry, commit an older one, and announce that commit early. The commit counts although the entry is lost.
+      const later = early.length === 0 ? [] : (process.turn?.events ?? []).filter(({ taken }) => taken).slice(kept);
+      for (const event of later) {
+        const { step } = this.explainer.explain(process.id, state, event, undefined);
+        if (step !== undefined && explained(step.state)) state = step.state;
+      }
+      return { state, shown: process.shown, steps: steps.slice(0, kept), early };
     }
     const found = this.explainer.explain(process.id, after.state, restart, undefined);
     this.reportExplained(process, process.turn?.events ?? [], after.steps);
