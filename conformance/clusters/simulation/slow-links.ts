@@ -20,22 +20,18 @@ const CAPACITY = 100_000;
 const QUEUE = 10 * CAPACITY;
 const SIZES: Sizes = { small: 1000, packet: 4000, window: 2 * CAPACITY, queue: 4 * CAPACITY };
 
-/** The largest command takes this many election timeouts, as one of 4 MB does at 10 Mbit/s. */
-const LARGEST = 3.4;
+/** The largest command takes this many election timeouts, as one of 4 MB does at 5 Mbit/s. */
+const LARGEST = 6.7;
 /** The share of a link's time that large commands take on average. */
 const LOAD = 0.3;
 /** Padding consists of blocks with unique labels, so that the wire shows each copy, whatever message carries it. */
 const BLOCK = 500;
 const LABELS = /<block \d+>/g;
-const MAX_COPIES = 1.5;
-/** One command more may be repeated, because a repeated request can cross its answer on any link. */
+/** A repeated request can cross its answer on any link, so one command may be sent twice. */
 const STRAY_BLOCKS = (LARGEST * CAPACITY) / BLOCK;
 
-/** The blocks that were sent to one server. */
-interface Received {
-  total: number;
-  readonly distinct: Set<string>;
-}
+/** How often each block was sent to one server. */
+type Received = Map<string, number>;
 
 export class SlowLinks {
   private readonly cluster: Cluster;
@@ -106,14 +102,11 @@ export class SlowLinks {
       throw new Violation('liveness', 'LeaderStays', `slow links alone changed the leaders from ${trial.leaders} to ${this.leaders()}`);
     // A member with preferences asks several sources on purpose.
     if (cluster.mix.preference > 0) return;
-    for (const [name, { total, distinct }] of trial.received) {
-      const copies = total / distinct.size;
-      if (total - Math.min(distinct.size, STRAY_BLOCKS) > MAX_COPIES * distinct.size)
-        throw new Violation(
-          'liveness',
-          'SentOnce',
-          `${name} was sent ${copies.toFixed(1)} copies of large commands over links without loss`,
-        );
+    for (const [name, received] of trial.received) {
+      const repeated = [...received.values()].filter((copies) => copies > 1);
+      if (repeated.length <= STRAY_BLOCKS && repeated.every((copies) => copies === 2)) continue;
+      const what = `${repeated.length * BLOCK} characters up to ${Math.max(...repeated)} times`;
+      throw new Violation('liveness', 'SentOnce', `${name} was sent ${what} over links without loss`);
     }
     if (trial.received.size > 0) cluster.findings.count('slow-links-judged');
   }
@@ -123,9 +116,8 @@ export class SlowLinks {
     // A removed server can only guess where to send its clients' commands.
     if (!this.cluster.groups.every((_, g) => leadersOf(this.cluster.machines, g).every((view) => isMember(view, from)))) return;
     for (const label of JSON.stringify(items).match(LABELS) ?? []) {
-      const received = getOrCompute(this.trial.received, to, () => ({ total: 0, distinct: new Set<string>() }));
-      received.total += 1;
-      received.distinct.add(label);
+      const received = getOrCompute(this.trial.received, to, (): Received => new Map());
+      received.set(label, (received.get(label) ?? 0) + 1);
     }
   }
 

@@ -10,7 +10,8 @@ import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const SEEDS = Array.from({ length: 100 }, (_, n) => n + 1).filter((seed) => mixOf(seed, []).plan.kinds.includes('slow-link'));
+/** More seeds than any bug needs, because every change to the servers changes which seeds reveal a bug. */
+const SEEDS = Array.from({ length: 400 }, (_, n) => n + 1).filter((seed) => mixOf(seed, []).plan.kinds.includes('slow-link'));
 
 /** Makes a method do nothing in the calls that `when` selects. */
 function without(owner: object, name: string, when = (..._: never[]) => true) {
@@ -41,7 +42,8 @@ it.each([
   const violated = async (seed: number) => (await simulate({ protocol, nodes: 3, groups: 1, steps: 200, seed })).violation?.property;
   plant();
   let found: number | undefined;
-  for (const seed of SEEDS) found ??= (await violated(seed)) === property ? seed : undefined;
+  const judged = SEEDS.filter((seed) => protocol !== 'pull-raft' || mixOf(seed, []).preference === 0);
+  for (const seed of judged) found ??= (await violated(seed)) === property ? seed : undefined;
   console.log('FOUND', _, found);
   expect(found).toBeDefined();
   vi.restoreAllMocks();

@@ -3,7 +3,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { checksum, encodeFrame, keyFrom } from '../../../../../src/node/server/tcp/frames.ts';
-import type { Party } from '../../../../../src/node/server/tcp/handshake.ts';
+import { Dialer, type Party } from '../../../../../src/node/server/tcp/handshake.ts';
 import { TIMES } from '../../../../../src/node/server/tcp/link.ts';
 import { MAX_STRANGERS } from '../../../../../src/node/server/tcp/listener.ts';
 import { type Certificates, Peers } from '../../../../../src/node/server/tcp/peers.ts';
@@ -68,6 +68,16 @@ async function pair(ofA: Changes = {}, ofB: Changes = {}): Promise<{ readonly a:
   const a = await side('a', { b: b.port }, ofA);
   a.peers.dial(a.party);
   return { a, b };
+}
+
+/** Without flow control, the connection itself limits and orders long messages. */
+async function pairWithEarlierRelease(): ReturnType<typeof pair> {
+  const { take } = Dialer.prototype;
+  const spy = vi.spyOn(Dialer.prototype, 'take').mockImplementation(function (this: Dialer, body) {
+    return take.call(this, Buffer.from(body.toString().replace(',"takesSignals":true', '')));
+  });
+  closing.push(() => spy.mockRestore());
+  return pair();
 }
 
 async function isTold({ a, b }: { readonly a: Side; readonly b: Side }): Promise<void> {
@@ -138,7 +148,7 @@ describe('a server', () => {
   });
 
   it('if 600 MB of messages are sent to a peer at once, the first ones arrive in order and the rest are dropped', async () => {
-    const { a, b } = await pair();
+    const { a, b } = await pairWithEarlierRelease();
     await until(() => a.peers.isThere('b'));
     const long = 'x'.repeat(2 ** 20);
     a.peers.send(
@@ -152,7 +162,7 @@ describe('a server', () => {
   });
 
   it('a short message overtakes a long message, and both arrive intact', async () => {
-    const { a, b } = await pair();
+    const { a, b } = await pairWithEarlierRelease();
     await until(() => a.peers.isThere('b'));
     const entries = Array.from({ length: 5 }, (_, n) => `${n}`.repeat(2 ** 20));
     a.peers.send('b', [envelope({ entries })]);
@@ -162,7 +172,7 @@ describe('a server', () => {
   });
 
   it('a new log entry is delivered before catch-up data that was queued earlier for the same peer', async () => {
-    const { a, b } = await pair();
+    const { a, b } = await pairWithEarlierRelease();
     await until(() => a.peers.isThere('b'));
     const entry = 'x'.repeat(2 ** 18);
     a.peers.send('b', [{ kind: 'protocol', group: 0, m: { missed: entry }, isPatient: true }]);
