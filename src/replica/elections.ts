@@ -37,6 +37,8 @@ const SPREAD = 0.5;
 const TURN = 1 / 16;
 /** How many failed elections are retried quickly. After that the full timeout applies, because the other servers may be down or slow. */
 const QUICK_RETRIES = 1;
+/** An election gets the time of this many writes to the disk before it is retried. */
+const ELECTION_WRITES = 4;
 /** A server is absent after an election timeout and this many heartbeats of silence. A repeated request comes sooner (see `Mail`). */
 const ABSENT_BEATS = 15;
 
@@ -135,12 +137,12 @@ export class Timers {
   delayed(peer: string, delay: Delay, { role, leader = peer }: View): void {
     const now = this.clock.now();
     if (role === 'leader') {
-      if (this.followerDelays.excuses(peer, delay)) this.heardAt.set(peer, now);
+      if (this.followerDelays.excuses(peer, delay, now)) this.heardAt.set(peer, now);
       return;
     }
     if (peer !== leader) return;
     this.hold ??= { delays: this.newDelays(), since: now, until: now };
-    if (!this.hold.delays.excuses(peer, delay)) return;
+    if (!this.hold.delays.excuses(peer, delay, now)) return;
     // A pause of the process may already have postponed the timer.
     this.postpone(Math.max(0, now - Math.max(this.hold.until, this.resetAt)));
     this.hold.until = now;
@@ -180,6 +182,11 @@ export class Timers {
   /** Delays this server's own candidacy. Unlike after `restart`, it still supports others if its leader is silent. */
   abstain(): void {
     this.deadline = Math.max(this.deadline, this.clock.now() + this.randomTimeout());
+  }
+
+  /** A new term took this long to write. The votes and the new leader's first entry probably wait for disks that are just as slow. */
+  wroteTerm(milliseconds: number): void {
+    this.deadline = Math.max(this.deadline, this.clock.now() + ELECTION_WRITES * Math.min(milliseconds, this.timing.election));
   }
 
   /** Brings the election forward, because there is no working leader. */

@@ -90,6 +90,8 @@ export class Loop<T> {
   private readonly early: Map<string, Queued> = new Map();
   private current: View;
   private phase: 'idle' | 'taken' | 'writing' = 'idle';
+  private writtenTerm: number;
+  private writeBeganAt = 0;
   private handedOut = 0;
   private reads = 0;
   private remover: string | undefined;
@@ -98,6 +100,7 @@ export class Loop<T> {
   constructor(replica: Replica, timing: Timing, clock: Clock, run: string = timing.self) {
     [this.replica, this.timing, this.clock, this.run] = [replica, timing, clock, run];
     this.current = replica.view();
+    this.writtenTerm = this.current.term;
     this.meetMembers();
     this.mail = new Mail(timing.heartbeat);
     this.flow = new Flow(timing.heartbeat);
@@ -283,6 +286,7 @@ export class Loop<T> {
   ready(applies = true): Turn<T> {
     this.takeEvents();
     this.phase = 'writing';
+    this.writeBeganAt = this.clock.now();
     const wasReading = this.readers.hasOpenRead;
     const refusedReads = this.offerReads().flatMap((reader) => ('token' in reader ? [reader.token] : []));
     this.look();
@@ -302,6 +306,11 @@ export class Loop<T> {
     assert(this.phase === 'writing', 'the disk has what no turn has changed');
     this.phase = 'idle';
     this.replica.written();
+    if (this.current.term === this.writtenTerm) return;
+    this.writtenTerm = this.current.term;
+    // The requests or the vote of this election leave only now, so a timeout during the write must not end it.
+    this.events = this.events.filter(({ type }) => type !== 'ElectionTimeout');
+    this.timers.wroteTerm(this.clock.now() - this.writeBeganAt);
   }
 
   /** Would another turn do something, other than hand out committed entries? */

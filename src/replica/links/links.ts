@@ -96,7 +96,7 @@ export class Links<T extends object> {
         link.silentTicks = 0;
         outbound.clear();
       }
-      this.transmit(peer, link, outbound.tick(this.now));
+      this.transmit(peer, link, outbound.tick(this.now, inbound.isReceiving));
     }
   }
 

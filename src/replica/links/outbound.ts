@@ -35,6 +35,12 @@ interface Pending<T> {
   sentAt: number;
 }
 
+/** Copies of a payload are dropped `until` some time, which may be extended up to the `limit`. */
+interface Hold {
+  until: number;
+  readonly limit: number;
+}
+
 /** A link counts as busy while this many full packets are in flight. Many copies of small messages could then overload it too. */
 const BUSY_PACKETS = 4;
 /** Copies are dropped for at most this many election timeouts after the data has arrived, because its answer may be lost. */
@@ -53,8 +59,8 @@ export class Outbound<T extends object> {
   private inFlightLength = 0;
   /** The names of the payloads that are queued or in flight. */
   private readonly underWay: Set<string> = new Set();
-  /** For each payload that has arrived, the time until which copies are still dropped. */
-  private readonly arrived: Map<string, number> = new Map();
+  /** For each payload that has arrived, how long copies are still dropped. */
+  private readonly arrived: Map<string, Hold> = new Map();
   private numbers = 0;
 
   constructor(options: OutboundOptions<T>) {
@@ -122,9 +128,12 @@ export class Outbound<T extends object> {
     return packets;
   }
 
-  /** Returns a probe if a receipt is overdue. */
-  tick(now: number): readonly Probe[] {
-    for (const [name, until] of this.arrived) if (until <= now) this.arrived.delete(name);
+  /** Returns a probe if a receipt is overdue. @param isPeerBusy see `send`. The answer to a command may wait behind that message too. */
+  tick(now: number, isPeerBusy: boolean): readonly Probe[] {
+    for (const [name, hold] of this.arrived) {
+      if (isPeerBusy) hold.until = Math.min(Math.max(hold.until, now + this.options.election), hold.limit);
+      if (hold.until <= now) this.arrived.delete(name);
+    }
     const [oldest] = this.inFlight.values();
     return oldest !== undefined && now - oldest.sentAt >= this.tolerance ? [{ kind: 'probe', sentAt: now }] : [];
   }
@@ -150,7 +159,7 @@ export class Outbound<T extends object> {
   }
 
   private isCopy({ name }: Payload, now: number): boolean {
-    return this.underWay.has(name) || now < (this.arrived.get(name) ?? now);
+    return this.underWay.has(name) || now < (this.arrived.get(name)?.until ?? now);
   }
 
   /** Heartbeats and votes still fit into a queue that large messages have filled. */
@@ -217,7 +226,8 @@ export class Outbound<T extends object> {
   private hold({ name, heldUntil }: Payload, transit: number, now: number): void {
     if (heldUntil === 'arrived') return;
     const { election } = this.options;
-    this.arrived.set(name, now + (heldUntil === 'handled' ? election : Math.min(election + 2 * transit, MAX_HOLD * election)));
+    const limit = now + (heldUntil === 'handled' ? 1 : MAX_HOLD) * election;
+    this.arrived.set(name, { until: Math.min(now + election + 2 * transit, limit), limit });
   }
 
   private finish(shipment: Shipment<T>): void {

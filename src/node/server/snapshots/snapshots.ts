@@ -168,6 +168,8 @@ export class Snapshots<V, O, R> {
     // A leader that is still loading would keep all clients waiting.
     if (this.isLoading) loop.timers.abstain();
     else if (this.requests.size > 0 && (this.wantedBase() === 0 || loop.applied < loop.view.first)) this.owner.touchLog();
+    // A candidate of MultiPaxos needs no timeout to try again after it has received a snapshot.
+    if (this.isLoading && loop.view.role === 'leader') loop.resign();
     const transfer = this.disk?.transfer;
     if (transfer?.isReceiving !== true) return;
     this.leftAt = loop.view.last;

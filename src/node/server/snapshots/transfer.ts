@@ -178,8 +178,10 @@ export class Transfer {
     const missingIn = (plan: Manifest): readonly Chunk[] => chunksOf(plan).filter(({ name }) => !this.p.chunks.has(name));
     const own = this.p.own();
     const short = own && onOwnFiles(own, manifest);
-    const isShorter = short !== undefined && total(missingIn(short), 'bytes') <= total(missingIn(manifest), 'bytes');
-    incoming.plan = isShorter ? short : manifest;
+    // The sender keeps older commands only for servers that do not fetch its base.
+    const onTheirBase = { ...manifest, commands: manifest.commands.filter(({ to }) => to > manifest.base.count) };
+    const isShorter = short !== undefined && total(missingIn(short), 'bytes') <= total(missingIn(onTheirBase), 'bytes');
+    incoming.plan = isShorter ? short : onTheirBase;
     incoming.missing = new Set(missingIn(incoming.plan).map(({ name }) => name));
     for (const [name, state] of this.asked) if (state === 'requested' && !incoming.missing.has(name)) this.asked.delete(name);
   }

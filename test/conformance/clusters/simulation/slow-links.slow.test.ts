@@ -44,7 +44,6 @@ it.each([
   let found: number | undefined;
   const judged = SEEDS.filter((seed) => protocol !== 'pull-raft' || mixOf(seed, []).preference === 0);
   for (const seed of judged) found ??= (await violated(seed)) === property ? seed : undefined;
-  console.log('FOUND', _, found);
   expect(found).toBeDefined();
   vi.restoreAllMocks();
   expect(await violated(found ?? 0)).toBeUndefined();

@@ -1,0 +1,149 @@
+/** Servers with their default settings on slow links and slow disks, in virtual time. */
+import { describe, expect, it } from 'vitest';
+import type { Application } from '../../../../src/node/server/contract/application.ts';
+import { settingsFor } from '../../../../src/node/server/contract/options.ts';
+import { createEmbedded, type LockstepServer } from '../../../../src/node/server/create-server.ts';
+import { Machines, type Process } from '../../../../src/node/server/simulation/machines.ts';
+import { framesOf } from '../../../../src/node/server/tcp/sender.ts';
+import { Traffic } from '../../../../src/node/server/traffic.ts';
+import type { ChunkStore, World } from '../../../../src/node/server/world/world.ts';
+import { SIZES } from '../../../../src/replica/links/signals.ts';
+import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
+
+type Node = Process & { readonly server: LockstepServer<readonly string[], string, number> };
+
+const list: Application<readonly string[], string, number> = {
+  machine: { init: [], execute: (texts, text) => ({ value: [...texts, text], response: 0 }), query: () => 0 },
+  isRead: () => false,
+  key: () => '',
+  decode: String,
+  decodeResponse: Number,
+  save: (texts) => texts,
+  load: (texts) => [...texts].map(String),
+};
+
+class Servers {
+  readonly machines: Machines<Node>;
+  received: Record<string, number> = {};
+  /** The milliseconds that loading one chunk takes. */
+  loading = 0;
+  private starts = 0;
+
+  constructor(protocol: ProtocolName, { names = 'abc', seed = 1, snapshotSize = 1e9 } = {}) {
+    const ended = (_: string, error: unknown) => expect(error).toBeUndefined();
+    this.machines = new Machines(seed, [...names], (self, world) => this.start(protocol, self, world, snapshotSize), {
+      handled() {},
+      ended,
+    });
+    this.machines.network.capacity = { rate: 1250, queue: Infinity };
+    this.machines.mend();
+    this.write(1, ...names);
+  }
+
+  group(name: string) {
+    return this.machines.process(name)?.server.firstGroup;
+  }
+
+  get roles() {
+    const { names } = this.machines;
+    const leader = names.find((name) => this.group(name)?.loop.view.role === 'leader') ?? '';
+    return { leader, follower: names.find((name) => name !== leader) ?? '', term: this.group(leader)?.loop.view.term };
+  }
+
+  /** Submits a command at each of these servers. Returns the milliseconds until all are answered. */
+  write(length: number, ...names: string[]): number {
+    const { machines } = this;
+    const began = machines.now;
+    const results: string[] = [];
+    for (const name of names) machines.process(name)?.server.enqueue(`${began}`.padEnd(length), ({ type }) => results.push(type));
+    while (results.length < names.length && machines.step(began + 40_000));
+    expect(results).toEqual(names.map(() => 'done'));
+    return machines.now - began;
+  }
+
+  restartAll(): void {
+    this.machines.run(200);
+    for (const name of this.machines.names) this.machines.crash(name);
+    this.machines.mend();
+  }
+
+  private start(protocol: ProtocolName, self: string, given: World, snapshotSize: number): Node {
+    const { names } = this.machines;
+    const run = `${self}.${++this.starts}`;
+    const peers = Object.fromEntries(names.map((name) => [name, '']));
+    const settings = settingsFor({ self, peers, protocol, tuning: { snapshotSize } }, { members: names.join() }, run);
+    const files = given.chunks as ChunkStore;
+    const chunks: ChunkStore = { ...files, expand: (bytes, done) => given.after(this.loading, () => files.expand(bytes, done)) };
+    const world: World = { ...given, chunks, send: (to, envelopes) => traffic.send(to, envelopes) };
+    const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, list, world));
+    const traffic: Traffic = new Traffic({
+      sizes: SIZES,
+      election: settings.election,
+      run,
+      world,
+      groups: server.groups,
+      takesSignals: () => true,
+      transmit: (to, items) => {
+        this.received[to] = (this.received[to] ?? 0) + JSON.stringify(items).length;
+        for (const frame of framesOf(items)) given.send(to, frame as never);
+      },
+      deliver: (from, envelopes) => server.receive(from, envelopes),
+    });
+    return { server, receive: (from, items) => traffic.receive(from, items) };
+  }
+}
+
+describe.each(PROTOCOLS)('%s', (protocol) => {
+  it('sends the large commands of five servers once, and keeps its leader', () => {
+    const servers = new Servers(protocol, { names: 'abcde' });
+    const { roles } = servers;
+    servers.write(1_000_000, ...'abcde');
+    expect(Math.max(...Object.values(servers.received))).toBeLessThan(5_500_000);
+    expect(servers.received[roles.leader]).toBeLessThan(4_500_000);
+    expect(servers.roles).toEqual(roles);
+  });
+
+  it('elects a leader if all servers restart just after a large command', () => {
+    const servers = new Servers(protocol);
+    servers.write(3_000_000, servers.roles.leader);
+    servers.restartAll();
+    expect(servers.write(1, 'a')).toBeLessThan(8000);
+  });
+
+  it('sends a snapshot without the commands that it includes', () => {
+    const servers = new Servers(protocol, { snapshotSize: 400_000 });
+    const { leader, follower } = servers.roles;
+    servers.machines.crash(follower);
+    for (let n = 0; n < 8; n++) servers.write(100_000, leader);
+    servers.machines.run(3000);
+    servers.received = {};
+    servers.machines.boot(follower);
+    servers.machines.run(6000);
+    expect(servers.group(follower)?.machine.value()).toHaveLength(11);
+    expect(servers.received[follower]).toBeLessThan(1.5 * 800_000);
+  });
+
+  it.each([1, 2])('elects a leader although each write takes about an election timeout (seed %i)', (seed) => {
+    const servers = new Servers(protocol, { seed });
+    servers.machines.latency = [100, 1400];
+    servers.restartAll();
+    expect(servers.write(1, 'a')).toBeLessThan(25_000);
+  });
+});
+
+it('a MultiPaxos server does not stay leader while it loads the snapshot that it got as a candidate', () => {
+  const servers = new Servers('multi-paxos', { snapshotSize: 8000 });
+  const { leader, follower } = servers.roles;
+  servers.machines.crash(follower);
+  for (let n = 0; n < 40; n++) servers.write(2000, leader);
+  servers.loading = 1000;
+  // The others load their own snapshots, so the server that is behind runs first.
+  servers.restartAll();
+  let ticksAsLeader = 0;
+  for (let n = 0; n < 50; n++) {
+    servers.machines.run(100);
+    if (servers.roles.leader === follower && servers.group(follower)?.snapshots.isLoading) ticksAsLeader += 1;
+  }
+  expect(servers.group(follower)?.snapshots.status().index).toBeGreaterThan(0);
+  expect(ticksAsLeader).toBeLessThan(3);
+});
