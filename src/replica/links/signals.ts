@@ -1,5 +1,5 @@
 /** The data that the two ends of a link exchange besides plain messages, and the limits of a link. links.ts explains their use. */
-import { read } from '../../core/index.ts';
+import { propertiesOf } from '../../core/assert.ts';
 
 /** The limits of a link, in characters. */
 export interface Sizes {
@@ -70,21 +70,22 @@ export interface Delay {
   readonly queuedAt: number;
 }
 
-const indexes = read.list(read.index);
+const isIndex = (x: unknown): boolean => Number.isSafeInteger(x) && Number(x) >= 0;
+const isIndexes = (x: unknown): boolean => Array.isArray(x) && x.every(isIndex);
+const isNumbered = (x: Readonly<Record<string, unknown>>): boolean => isIndex(x.number) && isIndex(x.queuedAt) && isIndex(x.length);
 
-/** Validates a signal, except for the messages in it. Later releases may add fields. */
-export function isSignal(x: unknown): x is Signal<unknown> {
-  const has = (reader: read.Reader<unknown>, ...names: string[]): boolean =>
-    names.every((name) => reader(read.peek(x, name)) !== undefined);
-  switch (read.peek(x, 'kind')) {
+/** Validates a signal, except for the messages in it. This runs for every message, so it copies nothing. Later releases may add fields. */
+export function isSignal(given: unknown): given is Signal<unknown> {
+  const x = propertiesOf(given);
+  switch (x.kind) {
     case 'bundle':
-      return has(read.index, 'number', 'queuedAt', 'length') && Array.isArray(read.peek(x, 'messages'));
+      return isNumbered(x) && Array.isArray(x.messages);
     case 'part':
-      return has(read.index, 'number', 'queuedAt', 'length', 'index', 'count') && has(read.text, 'name', 'text');
+      return isNumbered(x) && isIndex(x.index) && isIndex(x.count) && typeof x.name === 'string' && typeof x.text === 'string';
     case 'probe':
-      return has(read.index, 'sentAt');
+      return isIndex(x.sentAt);
     case 'receipt':
-      return has(indexes, 'numbers', 'completing', 'probes');
+      return isIndexes(x.numbers) && isIndexes(x.completing) && isIndexes(x.probes);
     default:
       return false;
   }

@@ -64,6 +64,7 @@ export class Connection {
 
   /** Sends several frames with one system call. */
   sendAll(texts: readonly string[]): void {
+    if (texts.length === 1) return this.send(texts[0] ?? '');
     if (this.isFull() || this.socket.destroyed) return;
     this.socket.cork();
     for (const text of texts) this.socket.write(encodeFrame(text, this.seal));

@@ -161,5 +161,5 @@ export function decodeEnvelopes(x: unknown): readonly Envelope[] | undefined {
 
 /** Like `decodeEnvelopes`, for a frame that may contain signals too. */
 export function decodeWireItems(x: unknown): readonly WireItem[] | undefined {
-  return Array.isArray(x) && x.every((item) => isEnvelope(item) || isSignal(item)) ? x : undefined;
+  return Array.isArray(x) && x.every((item) => isSignal(item) || isEnvelope(item)) ? x : undefined;
 }
