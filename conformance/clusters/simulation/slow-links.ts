@@ -33,13 +33,21 @@ const STRAY_BLOCKS = (LARGEST * CAPACITY) / BLOCK;
 /** How often each block was sent to one server. */
 type Received = Map<string, number>;
 
+/** The cluster at the start of a trial, and what was sent since. */
+interface Trial {
+  readonly outsiders: readonly string[];
+  readonly circumstances: string;
+  readonly leaders: string;
+  readonly received: Map<string, Received>;
+}
+
 export class SlowLinks {
   private readonly cluster: Cluster;
   private readonly random: Random;
   private blocks = 0;
   private nextLargeAt = 0;
   /** Set while the links are judged. */
-  private trial: { readonly members: string; readonly leaders: string; readonly received: Map<string, Received> } | undefined;
+  private trial: Trial | undefined;
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
@@ -90,14 +98,17 @@ export class SlowLinks {
 
   beginTrial(): void {
     this.cluster.say('the links are still slow, but nothing justifies a resend or an election');
-    this.trial = { members: this.members(), leaders: this.leaders(), received: new Map() };
+    const { machines, groups } = this.cluster;
+    const views = groups.flatMap((_, g) => leadersOf(machines, g).slice(0, 1));
+    const outsiders = machines.names.filter((name) => !views.every((view) => isMember(view, name)));
+    this.trial = { outsiders, circumstances: this.circumstances(outsiders), leaders: this.leaders(), received: new Map() };
   }
 
-  /** Judges the time since `beginTrial`, unless a late action of an operator has restarted a server or changed the members. @throws Violation */
+  /** Judges the time since `beginTrial`, unless its circumstances have changed. @throws Violation */
   endTrial(): void {
     const { trial, cluster } = this;
     this.trial = undefined;
-    if (trial?.members !== this.members()) return;
+    if (trial === undefined || trial.circumstances !== this.circumstances(trial.outsiders)) return;
     if (trial.leaders !== this.leaders())
       throw new Violation('liveness', 'LeaderStays', `slow links alone changed the leaders from ${trial.leaders} to ${this.leaders()}`);
     // A member with preferences asks several sources on purpose.
@@ -114,17 +125,19 @@ export class SlowLinks {
   private count(from: string, to: string, items: readonly unknown[]): void {
     if (this.trial === undefined) return;
     // A removed server can only guess where to send its clients' commands.
-    if (!this.cluster.groups.every((_, g) => leadersOf(this.cluster.machines, g).every((view) => isMember(view, from)))) return;
+    if (this.trial.outsiders.includes(from)) return;
     for (const label of JSON.stringify(items).match(LABELS) ?? []) {
       const received = getOrCompute(this.trial.received, to, (): Received => new Map());
       received.set(label, (received.get(label) ?? 0) + 1);
     }
   }
 
-  private members(): string {
+  /** Earlier faults can have late effects: a restart, a change of members, or an election by a server that has missed its removal. */
+  private circumstances(outsiders: readonly string[]): string {
     const { machines, watch, groups } = this.cluster;
     const runs = machines.names.map((name) => machines.process(name)?.server.settings.gateway.client);
-    return `${runs} ${groups.map((_, g) => watch.configurationsOf(g).length)}`;
+    const terms = outsiders.map((name) => machines.process(name)?.server.groups.map(({ loop }) => loop.view.term));
+    return `${runs} ${terms} ${groups.map((_, g) => watch.configurationsOf(g).length)}`;
   }
 
   private leaders(): string {
