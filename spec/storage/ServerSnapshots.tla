@@ -82,12 +82,16 @@ TurnTo(m) ==
 
 LeavesNoGap(own, rest) == Reach(own.n, rest) = incoming.n
 
+\* The batches that follow position n. A server fetches none that its base already includes.
+Rest(n) == After(Stored(incoming.batches), n) \o Inlined(incoming.batches)
+
 ServerPlans ==
     LET own == FilesOf(Own)
-        rest == After(Stored(incoming.batches), own.n) \o Inlined(incoming.batches)
+        rest == Rest(own.n)
+        theirs == Manifest(incoming.n, incoming.base, Rest(incoming.base))
     IN  IF HasBase(own) /\ LeavesNoGap(own, rest)
-        THEN {incoming, Manifest(incoming.n, own.base, own.batches \o rest)}
-        ELSE {incoming}
+        THEN {theirs, Manifest(incoming.n, own.base, own.batches \o rest)}
+        ELSE {theirs}
 
 Waiting == (earlier \cup {delivered}) \ {None}
 
