@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { type Member, PROTOCOLS, type ReplicateOptions, replicate } from '../../../../src/node/library/index.ts';
+import { Connection } from '../../../../src/node/server/tcp/connection.ts';
 import { useLoopClock } from '../loop-clock.ts';
 
 type Options = ReplicateOptions<string[], string, number>;
@@ -273,4 +274,16 @@ it('a pull-based Raft follower can be configured to pull entries from another fo
   await expect.poll(() => all.some(isChained)).toBe(true);
   await all[0].submit('x');
   await expect.poll(() => all.map(({ state }) => state)).toEqual([['x'], ['x'], ['x']]);
+});
+
+it('a large command crosses the connections in small frames, and arrives unchanged', async () => {
+  const members = await Promise.all([start('a'), start('b'), start('c')]);
+  const sendAll = vi.spyOn(Connection.prototype, 'sendAll');
+  const text = 'a"\u{1F600}\n'.repeat(60_000);
+  await members[0].submit(text);
+  for (const member of members) expect(await member.read(([only]) => only === text)).toBe(true);
+  const lengths = sendAll.mock.calls.flatMap(([frames]) => frames.map(({ length }) => length));
+  sendAll.mockRestore();
+  expect(lengths.reduce((a, b) => a + b, 0)).toBeGreaterThan(2 * text.length);
+  expect(Math.max(...lengths)).toBeLessThan(70_000);
 });
