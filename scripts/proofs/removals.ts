@@ -53,6 +53,13 @@ export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
   ],
   PullRaft_proofs: [
     {
+      rule: 'a snapshot ends at the commit point',
+      module: 'PullRaftInitialSync',
+      guard: 'base EXCEPT ![i] = commitPoint[i].index',
+      replacement: 'base EXCEPT ![i] = LastIndex(i)',
+      lemma: 'BasesNext',
+    },
+    {
       rule: 'UpdatePosition carries the term',
       module: 'PullRaft',
       guard: 'ReportTerm(currentTerm[i])',

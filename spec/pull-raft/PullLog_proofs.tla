@@ -179,6 +179,25 @@ Pulls(i) ==
     \E t \in 1 .. MaxTerm :
         \E n \in 1 .. Len(written[t]), k \in 0 .. Len(committed) : Pull(i, t, n, k)
 
+\* Snapshots add two kinds of steps, which PullLog.tla lacks. They keep Inv too. In the first, member
+\* i replaces its log, even a diverged one, with a longer log r that ends at a commit point of term t.
+Install(i, t, r) ==
+    /\ t <= currentTerm[i] /\ ~ (state[i] = "Primary" /\ LastTerm(i) = currentTerm[i])
+    /\ Len(log[i]) < Len(r) /\ SameUpTo(r, written[t], Len(r))
+    /\ Has(r, t, Len(r)) /\ Acknowledged(t, Len(r)) /\ Len(r) <= Len(committed)
+    /\ log' = [log EXCEPT ![i] = r] /\ commitPoint' = [commitPoint EXCEPT ![i] = Position(t, Len(r))]
+    /\ UNCHANGED <<currentTerm, state, written, standing, votes, reported, committed>>
+Installs(i) == \E t \in 1 .. MaxTerm, r \in Logs : Install(i, t, r)
+
+\* In the second, member i restarts with the commit point p of its snapshot.
+Recall(i, p) ==
+    /\ IsCommitPoint(log[i], p)
+    /\ state' = [state EXCEPT ![i] = "Secondary"] /\ commitPoint' = [commitPoint EXCEPT ![i] = p]
+    /\ UNCHANGED <<currentTerm, log, written, standing, votes, reported, committed>>
+
+SnapshotStep == \E i \in Server : Installs(i) \/ \E p \in Positions : Recall(i, p)
+AnyStep == [Next]_vars \/ SnapshotStep
+
 RoleChanges ==
     /\ currentTerm' \in [Server -> Terms]
     /\ state' \in [Server -> {"Secondary", "Candidate", "Primary"}]
@@ -190,7 +209,8 @@ RoleChanges ==
 
 VoteChanges ==
     UNCHANGED <<standing, votes>> \/ \E i \in Server : Stand(i) \/ \E j \in Server : Vote(i, j)
-LogChanges == UNCHANGED <<log, written>> \/ \E i \in Server : Writes(i) \/ Pulls(i) \/ Rollback(i)
+LogChanges ==
+    UNCHANGED <<log, written>> \/ \E i \in Server : Writes(i) \/ Pulls(i) \/ Rollback(i) \/ Installs(i)
 ReportChanges == UNCHANGED reported \/ \E i \in Server, k \in 0 .. Len(committed) : Report(i, k)
 CommitChanges == UNCHANGED committed \/ \E i \in Server : \E n \in 1 .. Len(log[i]) : Commit(i, n)
 PointChanges ==
@@ -199,8 +219,10 @@ PointChanges ==
         \/ Restart(i)
         \/ \E n \in 1 .. Len(log[i]) : Commit(i, n)
         \/ \E k \in 0 .. Len(committed) : MayKnow(i, log'[i], k) /\ Knows(i, log'[i], k)
+        \/ \E p \in Positions :
+               IsCommitPoint(log'[i], p) /\ commitPoint' = [commitPoint EXCEPT ![i] = p]
 
-LEMMA Changes ==
+LEMMA NextChanges ==
     ASSUME TypeOK, [Next]_vars
     PROVE RoleChanges /\ VoteChanges /\ LogChanges /\ ReportChanges /\ CommitChanges /\ PointChanges
 <1> USE DEF Next, vars, RaiseTerm, Learn, StepDown
@@ -216,7 +238,22 @@ LEMMA Changes ==
 <1>6. PointChanges BY DEF PointChanges, TypeOK, Report, Knows
 <1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6
 
-LEMMA TypeNext == ASSUME TypeOK, [Next]_vars PROVE TypeOK'
+LEMMA Changes ==
+    ASSUME TypeOK, AnyStep
+    PROVE RoleChanges /\ VoteChanges /\ LogChanges /\ ReportChanges /\ CommitChanges /\ PointChanges
+<1>1. SnapshotStep => VoteChanges /\ LogChanges /\ ReportChanges /\ CommitChanges
+  BY DEF SnapshotStep, Installs, Install, Recall, VoteChanges, LogChanges, ReportChanges,
+         CommitChanges
+<1>2. ASSUME NEW i \in Server, NEW t \in 1 .. MaxTerm, NEW r \in Logs, Install(i, t, r)
+      PROVE RoleChanges /\ PointChanges
+  <2>1. Position(t, Len(r)) \in Positions /\ IsCommitPoint(r, Position(t, Len(r)))
+    BY <1>2 DEF Install, Position, Positions, IsCommitPoint, Logs
+  <2> QED BY <1>2, <2>1 DEF Install, RoleChanges, PointChanges, TypeOK
+<1>3. \A i \in Server, p \in Positions : Recall(i, p) => RoleChanges /\ PointChanges
+  BY DEF Recall, RoleChanges, PointChanges, TypeOK
+<1> QED BY <1>1, <1>2, <1>3, NextChanges DEF AnyStep, SnapshotStep, Installs
+
+LEMMA TypeNext == ASSUME TypeOK, AnyStep PROVE TypeOK'
 <1> USE Changes DEF TypeOK
 <1>1. \A i \in Server : LastPosition(i) \in Positions BY PositionType DEF LastPosition, Logs
 <1>2. /\ standing' \subseteq [term : Terms, candidate : Voter, position : Positions]
@@ -229,7 +266,8 @@ LEMMA TypeNext == ASSUME TypeOK, [Next]_vars PROVE TypeOK'
   <2>3. CASE \E i \in Server : Writes(i) BY <2>1, <2>3 DEF Writes, Write
   <2>4. CASE \E i \in Server : Pulls(i) BY <2>2, <2>4 DEF Pulls, Pull
   <2>5. CASE \E i \in Server : Rollback(i) BY <2>2, <2>5 DEF Rollback
-  <2> QED BY <2>3, <2>4, <2>5 DEF LogChanges
+  <2>6. CASE \E i \in Server : Installs(i) BY <2>6 DEF Installs, Install, Logs
+  <2> QED BY <2>3, <2>4, <2>5, <2>6 DEF LogChanges
 <1>4. reported' \subseteq [member : Server, position : Positions] BY <1>1 DEF ReportChanges, Report
 <1>5. committed' \in Seq(Commits)
   <2> HIDE DEF TypeOK
@@ -244,7 +282,7 @@ InStep ==
     /\ Inv /\ Typed /\ ChosenOK /\ TypeOK' /\ Typed' /\ ChosenOK'
     /\ RoleChanges /\ VoteChanges /\ LogChanges /\ ReportChanges /\ CommitChanges /\ PointChanges
 
-LEMMA StepBegins == Inv /\ [Next]_vars => InStep BY Types, TypesAfter, TypeNext, Changes DEF InStep
+LEMMA StepBegins == Inv /\ AnyStep => InStep BY Types, TypesAfter, TypeNext, Changes DEF InStep
 
 USE DEF InStep
 
@@ -347,15 +385,38 @@ LEMMA RollbackEffect ==
   BY DEF Rollback, TypeOK, First, OthersKeepLogs
 <1> QED BY <1>1, Prefixes DEF Typed, Logs
 
+\* The replaced log has no entry of a later term, because such entries come after the commit point.
+LEMMA InstallEffect ==
+    ASSUME InStep, NEW i \in Server, Installs(i)
+    PROVE /\ UNCHANGED written /\ OthersKeepLogs(i) /\ Len(log[i]) < Len(log'[i])
+          /\ \E t \in 1 .. MaxTerm :
+                 /\ t <= currentTerm[i] /\ SameUpTo(log'[i], written[t], Len(log'[i]))
+                 /\ Has(log'[i], t, Len(log'[i])) /\ \A k \in 1 .. Len(log[i]) : log[i][k].term <= t
+<1>1. PICK t \in 1 .. MaxTerm, r \in Logs : Install(i, t, r) BY DEF Installs
+<1>2. Has(written[t], t, Len(r)) /\ Acknowledged(t, Len(r)) /\ Len(log[i]) < Len(r)
+  BY <1>1 DEF Install, Has, SameUpTo
+<1>3. Open(t, Len(r)) BY <1>2, QuorumGrows DEF Open, Acknowledged
+<1>4. Kept(t, Len(r)) BY <1>2, <1>3 DEF KeptInv, Has
+<1>5. ASSUME NEW k \in 1 .. Len(log[i]) PROVE log[i][k].term <= t
+  <2>1. Sorted(log[i], currentTerm[i]) /\ Copied(written, log[i]) BY DEF LogsInv
+  <2>2. PICK u \in 1 .. MaxTerm : u = log[i][k].term /\ SameUpTo(log[i], written[u], k)
+    BY <2>1 DEF Sorted, Copied, Typed
+  <2>3. Has(written[u], u, k) /\ Len(written[u]) > 0 /\ k <= Len(r)
+    BY <1>2, <2>2 DEF Has, SameUpTo, Typed
+  <2>4. Sorted(written[u], u) /\ (u > t => Has(written[u], t, Len(r))) BY <1>4, <2>3 DEF Kept, LogsInv
+  <2> QED BY <2>2, <2>3, <2>4 DEF Has, Sorted
+<1> QED BY <1>1, <1>5 DEF Install, TypeOK, OthersKeepLogs
+
 LEMMA LogsGrow ==
     ASSUME InStep
     PROVE /\ UNCHANGED written \/ \E i \in Server : Writes(i)
-          /\ \A i \in Server : log'[i] = log[i] \/ Writes(i) \/ Pulls(i) \/ Rollback(i)
+          /\ \A i \in Server : log'[i] = log[i] \/ Writes(i) \/ Pulls(i) \/ Rollback(i) \/ Installs(i)
           /\ \A i \in Server :
-                 SameUpTo(log[i], log'[i], Len(log[i])) \/ (Rollback(i) /\ ~ Active(i)')
+                 SameUpTo(log[i], log'[i], Len(log[i])) \/ (Rollback(i) /\ ~ Active(i)') \/ Installs(i)
           /\ \A t \in 1 .. MaxTerm : SameUpTo(written[t], written'[t], Len(written[t]))
 <1>1. \A r, s \in Logs : r = s \/ Len(r) = 0 => SameUpTo(r, s, Len(r)) BY DEF SameUpTo, Logs
-<1> QED BY <1>1, WriteEffect, PullEffect, RollbackEffect DEF LogChanges, OthersKeepLogs, Typed
+<1> QED BY <1>1, WriteEffect, PullEffect, RollbackEffect, InstallEffect
+        DEF LogChanges, OthersKeepLogs, Typed
 
 LEMMA WritersNext == ASSUME InStep PROVE WritersInv'
 <1> SUFFICES ASSUME NEW t \in 1 .. MaxTerm, Len(written'[t]) > 0
@@ -378,8 +439,9 @@ LEMMA WritersNext == ASSUME InStep PROVE WritersInv'
   <2>3. ~ Stand(i) BY <2>2, OneWinner DEF Stand, TypeOK
   <2>4. currentTerm[i] = t /\ state[i] = "Primary" /\ state'[i] = "Primary"
     BY <2>2, <2>3 DEF RoleChanges, BecomePrimary
-  <2>5. ~ Pulls(i) /\ ~ Rollback(i)
-    BY <2>2, <2>4 DEF Pulls, Pull, Rollback, Has, LastTerm, LastPosition, PositionAt, Position
+  <2>5. ~ Pulls(i) /\ ~ Rollback(i) /\ ~ Installs(i)
+    BY <2>2, <2>4
+    DEF Pulls, Pull, Rollback, Installs, Install, Has, LastTerm, LastPosition, PositionAt, Position
   <2> QED BY <1>2, <2>2, <2>4, <2>5, LogsGrow
 <1> QED BY <1>1, <1>2
 
@@ -411,7 +473,7 @@ LEMMA LogsNext == ASSUME InStep PROVE LogsInv'
 <1>4. ASSUME NEW i \in Server PROVE Good(log'[i], currentTerm'[i])
   <2> currentTerm[i] <= currentTerm'[i] BY DEF RoleChanges
   <2>1. CASE log'[i] = log[i] \/ Rollback(i) BY <2>1, <1>1, RollbackEffect DEF LogsInv, Typed
-  <2>2. CASE Pulls(i) BY <2>2, <1>1, PullEffect DEF LogsInv, Typed
+  <2>2. CASE Pulls(i) \/ Installs(i) BY <2>2, <1>1, PullEffect, InstallEffect DEF LogsInv, Typed
   <2> QED BY <2>1, <2>2, <1>2, LogsGrow, WriteEffect
 <1> QED BY <1>3, <1>4 DEF LogsInv
 
@@ -423,11 +485,12 @@ LEMMA StandingNext == ASSUME InStep PROVE StandingInv'
 <1>1. s.position \in Positions /\ LastPosition(i) \in Positions /\ LastPosition(i)' \in Positions
   BY PositionType DEF TypeOK, LastPosition, Logs
 <1>2. ~ Newer(LastPosition(i), LastPosition(i)')
-  <2>1. SameUpTo(log[i], log'[i], Len(log[i])) /\ Sorted(log'[i], currentTerm'[i])
+  <2>1. (SameUpTo(log[i], log'[i], Len(log[i])) \/ Installs(i)) /\ Sorted(log'[i], currentTerm'[i])
     BY LogsGrow, LogsNext DEF LogsInv
   <2>2. PICK m \in Nat, n \in Nat : m = Len(log[i]) /\ n = Len(log'[i]) /\ m <= n
-    BY <2>1 DEF Typed, SameUpTo
-  <2>3. m > 0 => log[i][m].term <= log'[i][n].term BY <2>1, <2>2 DEF SameUpTo, Sorted
+    BY <2>1, InstallEffect DEF Typed, SameUpTo
+  <2>3. m > 0 => log[i][m].term <= log'[i][n].term
+    BY <2>1, <2>2, InstallEffect DEF SameUpTo, Sorted, Has
   <2> QED BY <1>1, <2>2, <2>3 DEF Newer, LastPosition, PositionAt, Position, Positions
 <1>3. s \notin standing => s.position = LastPosition(i) BY DEF VoteChanges, Stand, Vote
 <1>4. ASSUME s \in standing PROVE ~ Newer(s.position, LastPosition(i))
@@ -533,10 +596,17 @@ LEMMA KeptStays ==
     BY <1>1, <2>1 DEF Rollback, Typed, Logs
   <2>3. SameUpTo(log[i], written[u], n) BY <2>2, Matching DEF Kept, LogsInv
   <2> QED BY <1>1, <2>2, <2>3, PrefixIsSame DEF IsPrefix, First, Typed, Logs
-<1>2. \/ SameUpTo(log[i], log'[i], Len(log[i]))
+<1>2. \/ SameUpTo(log[i], log'[i], Len(log[i])) \/ Installs(i)
       \/ n <= Len(log'[i]) /\ SameUpTo(log'[i], log[i], Len(log'[i]))
   BY <1>1, LogsGrow, RollbackEffect DEF Has, Typed
-<1> QED BY <1>2 DEF Has, SameUpTo, Typed
+<1>3. CASE Installs(i)
+  <2>1. PICK u \in 1 .. MaxTerm :
+            t <= u /\ n < Len(log'[i]) /\ SameUpTo(log'[i], written[u], Len(log'[i]))
+    BY <1>3, InstallEffect DEF Has, Typed
+  <2>2. SameUpTo(log[i], written[t], n) BY DEF LogsInv, Copied, Has
+  <2>3. u > t => Has(written[u], t, n) BY <2>1 DEF Kept, SameUpTo, Typed
+  <2> QED BY <2>1, <2>2, <2>3 DEF Has, SameUpTo, Typed
+<1> QED BY <1>2, <1>3 DEF Has, SameUpTo, Typed
 
 LEMMA OldEntryIsKept ==
     ASSUME InStep, NEW t \in 1 .. MaxTerm, NEW n \in Nat, Has(written[t], t, n), Open(t, n)'
@@ -716,7 +786,11 @@ LEMMA PointsNext == ASSUME InStep PROVE PointsInv'
   <2> QED BY <1>1, <1>4, <2>1, <2>2, <2>3, <2>4 DEF MayKnow, CommittedInv, SameUpTo
 <1>5. \A j \in Server : Restart(j) => commitPoint'[i] = commitPoint[i]
   BY DEF Restart, TypeOK, Position
-<1> QED BY <1>2, <1>3, <1>4, <1>5 DEF PointChanges
+<1>6. ASSUME NEW j \in Server, NEW p \in Positions, IsCommitPoint(log'[j], p),
+             commitPoint' = [commitPoint EXCEPT ![j] = p], commitPoint'[i] # commitPoint[i]
+      PROVE Has(log'[i], t, n) /\ Acknowledged(t, n) /\ n <= Len(committed')
+  BY <1>1, <1>6 DEF IsCommitPoint, TypeOK
+<1> QED BY <1>2, <1>3, <1>4, <1>5, <1>6 DEF PointChanges
 
 -----------------------------------------------------------------------------
 \* The theorems
@@ -729,12 +803,12 @@ LEMMA InvInit == Init => Inv
 <1> QED BY <1>1, <1>2 DEF VotesInv, Backs, WritersInv, StandingInv, ReportsInv, KeptInv,
             CommittedInv, PointsInv, IsCommitPoint, Position
 
-LEMMA InvNext == Inv /\ [Next]_vars => Inv'
+LEMMA InvNext == Inv /\ AnyStep => Inv'
 <1>1. InStep => KeptInv' BY OldEntryIsKept, NewEntryIsKept DEF KeptInv, Typed
 <1> QED BY <1>1, StepBegins, VotesNext, WritersNext, LogsNext, StandingNext, ReportsNext,
            CommittedNext, PointsNext
 
-THEOREM InvHolds == Spec => []Inv BY InvInit, InvNext, PTL DEF Spec
+THEOREM InvHolds == Spec => []Inv BY InvInit, InvNext, PTL DEF Spec, AnyStep
 
 LEMMA CommittedIsHeld == ASSUME Inv, Typed, ChosenOK PROVE LeaderCompleteness /\ CommittedIsDurable
 <1> SUFFICES ASSUME Len(committed) > 0 PROVE LeaderCompleteness /\ CommittedIsDurable
@@ -783,6 +857,6 @@ THEOREM Refinement == Spec => RefinesReplicatedLog
 <1>1. Init => ReplicatedLog!Init BY InvInit, Types DEF Init, ReplicatedLog!Init, ChosenOK, Logs
 <1>2. Inv /\ [Next]_vars => [ReplicatedLog!Next]_ReplicatedLog!vars
   BY StepBegins, CommittedNext, PrefixIsSame
-  DEF ReplicatedLog!Next, ReplicatedLog!IsPrefix, ChosenOK, Logs
+  DEF AnyStep, ReplicatedLog!Next, ReplicatedLog!IsPrefix, ChosenOK, Logs
 <1> QED BY <1>1, <1>2, InvHolds, PTL DEF Spec, RefinesReplicatedLog, ReplicatedLog!Spec
 =============================================================================

@@ -1,14 +1,16 @@
 ---------------------------- MODULE PullRaft_proofs ----------------------------
 (***************************************************************************)
-(* PullRaft.tla, with all its messages and actions, refines PullLog.tla,   *)
-(* and therefore ReplicatedLog.tla (Safety, the last theorem).             *)
-(* docs/proofs.md says how to check the proof.                             *)
+(* Pull-based Raft with snapshots, PullRaftInitialSync.tla, refines        *)
+(* ReplicatedLog.tla (Safety). Without snapshots, PullRaft.tla also        *)
+(* refines PullLog.tla (Refinement). docs/proofs.md says how to check the  *)
+(* proof.                                                                  *)
 (*                                                                         *)
-(* Inv says that every message tells the truth about its sender.  With Inv *)
-(* and PullLog's invariant, a step is a step of PullLog (StepRefines).  So *)
+(* Inv says that every message tells the truth about its sender. With Inv  *)
+(* and PullLog's invariant, a step is a step of PullLog, or one of two     *)
+(* steps that PullLog_proofs.tla adds for snapshots (SyncRefines). So      *)
 (* PullLog's invariant still holds, and then so does Inv (InvNext).        *)
 (***************************************************************************)
-EXTENDS PullRaft, Basics_proofs
+EXTENDS PullRaftInitialSync, Basics_proofs
 
 \* The mapping finds a candidacy in the requests for votes, and a single voter sends none.
 ASSUME VotersAssumption == IsFiniteSet(Voter) /\ \A i \in Voter : \E j \in Voter : j # i
@@ -73,16 +75,33 @@ Source(m) == LogAt(written, m.position)
 
 IsBatch(m) == m.type = "PullEntriesResponse"
 
+\* The entries of batch m that its receiver appends.
+NewIn(m) == SubSeq(m.entries, IF m.exclusive \/ m.index = 0 THEN 1 ELSE 2, Len(m.entries))
+
+\* Of the entry at m.index only the term counts, because a snapshot may have replaced its value.
 IsCutFrom(m, r) ==
     /\ m.index \in Nat /\ m.position = LastOf(r)
-    /\ m.entries = SubSeq(r, IF m.exclusive THEN m.index + 1 ELSE Max2(m.index, 1),
-                          Min2(m.index + MaxEntries, Len(r)))
+    /\ NewIn(m) = SubSeq(r, m.index + 1, Min2(m.index + MaxEntries, Len(r)))
+    /\ ~ m.exclusive /\ m.index > 0 =>
+           IF m.index <= Len(r) THEN m.entries # <<>> /\ m.entries[1].term = r[m.index].term
+           ELSE m.entries = <<>>
+
+\* A member with log r and commit point p may later have log s without a rollback. Either r has
+\* grown, or an initial sync has replaced it with a longer snapshot, which ends at index k or before.
+Precedes(r, p, s, k) == Begins(r, s) \/ (Len(r) < k /\ (p.index = 0 \/ Has(s, p.term, p.index)))
+
+\* Log r ends at a commit point of term t.
+IsSnapshot(r, t) == r \in Logs /\ Has(r, t, Len(r)) /\ Settled(t, Len(r)) /\ Begins(r, written[t])
+
+SnapshotOK(m) ==
+    m.index < Len(m.entries) /\ \E t \in 1 .. MaxTerm : t <= m.term /\ IsSnapshot(m.entries, t)
 
 BatchOK(m) ==
     /\ IsLog(written, Source(m), m.term) /\ IsCutFrom(m, Source(m))
     /\ Known(Source(m), m.commitPoint)
     /\ m.rollbackId \in 0 .. rollbackId[m.from]
-    /\ m.rollbackId = rollbackId[m.from] => Begins(Source(m), log[m.from])
+    /\ m.rollbackId = rollbackId[m.from] =>
+           Precedes(Source(m), m.commitPoint, log[m.from], base[m.from])
 
 MessageOK(m) ==
     /\ m.term \in Terms /\ m.from \in Server
@@ -90,6 +109,7 @@ MessageOK(m) ==
     /\ IsVote(m) => Pledged(m.from, m.to, m.term)
     /\ m.type = "PullEntriesRequest" => m.index \in Nat
     /\ IsBatch(m) => BatchOK(m)
+    /\ m.type = "SnapshotResponse" => SnapshotOK(m)
     /\ m.type = "UpdatePositionRequest" => \A j \in Server : Told(j, m.positions[j], m.term)
     /\ IsHeartbeat(m) =>
            Told(m.from, m.position, m.term) /\ Known(written[m.commitPoint.term], m.commitPoint)
@@ -117,20 +137,28 @@ PositionsInv ==
 
 WritersInv == \A i \in Server : Writable(i) => syncSource[i] = Nil
 
-\* A log only grows between two rollbacks. That is why a cursor need not compare entries again.
+\* Between two rollbacks, a log only grows or is replaced by a longer snapshot. A member sends no batch
+\* from within its snapshot. That is why a cursor need not compare entries again.
 BatchesInv ==
     \A m, n \in msgs : IsBatch(m) /\ IsBatch(n) /\ m.from = n.from /\ m.rollbackId = n.rollbackId =>
-        Begins(Source(m), Source(n)) \/ Begins(Source(n), Source(m))
+        \/ Precedes(Source(m), m.commitPoint, Source(n), n.index)
+        \/ Precedes(Source(n), n.commitPoint, Source(m), m.index)
 
 HasCursor(i) ==
     \E m \in msgs :
         IsBatch(m) /\ m.from = syncSource[i] /\ m.rollbackId = cursor[i]
-        /\ Begins(log[i], Source(m))
+        /\ Begins(log[i], Source(m)) /\ m.index <= Len(log[i])
 
 CursorsInv == \A i \in Server : cursor[i] # -1 => HasCursor(i)
 
+\* Index n is 0, or a commit point in log r.
+IsBase(r, n) == n = 0 \/ \E t \in 1 .. MaxTerm : Has(r, t, n) /\ Settled(t, n)
+
+BasesInv == base \in [Server -> Nat] /\ \A i \in Server : IsBase(log[i], base[i])
+
 Inv ==
-    Typed /\ MessagesInv /\ CandidatesInv /\ PositionsInv /\ WritersInv /\ BatchesInv /\ CursorsInv
+    /\ Typed /\ MessagesInv /\ CandidatesInv /\ PositionsInv /\ WritersInv /\ BatchesInv /\ CursorsInv
+    /\ BasesInv
 
 \* LogFacts and StepFacts are the results of PullLog_proofs.tla that this proof uses.
 LogTypes ==
@@ -153,6 +181,8 @@ StepFacts ==
     /\ \A t \in 1 .. MaxTerm, n \in Nat : Settled(t, n) => Settled(t, n)'
     /\ \A t \in 1 .. MaxTerm : Begins(written[t], written'[t])
     /\ \A i \in Server : UNCHANGED written /\ Writable(i)' => Writable(i)
+    /\ \A i \in Server, t \in 1 .. MaxTerm, n \in Nat :
+           Settled(t, n) /\ Has(log[i], t, n) => Has(log'[i], t, n)
 
 -----------------------------------------------------------------------------
 \* Logs and commit points
@@ -162,8 +192,7 @@ LEMMA Constants ==
     /\ Voter \subseteq Server
   BY BoundsAssumption, ElectableAssumption DEF MaxTerm
 
-USE Constants DEF Inv, LogFacts, Terms, Begins, LastIndex,
-                  durableVars, electionVars, sourceVars, positionVars, historyVars
+USE Constants DEF Inv, LogFacts, Terms, Begins, LastIndex
 
 LEMMA LastOfIs ==
     ASSUME NEW r \in Logs
@@ -280,7 +309,7 @@ LEMMA BatchFacts ==
   BY <1>1 DEF BatchOK, IsLog, LogsOK
 <1>3. ASSUME ~ m.exclusive, m.index > 0 PROVE Agrees(i, m) <=> Begins(log[i], Source(m))
   <2>1. Agrees(i, m) <=> Has(Source(m), LastTerm(i), m.index)
-    BY <1>1, <1>2, <1>3 DEF Agrees, BatchOK, IsCutFrom, Has, Logs, Min2, Max2
+    BY <1>1, <1>2, <1>3 DEF Agrees, BatchOK, IsCutFrom, Has, Logs
   <2>2. Has(log[i], LastTerm(i), m.index) BY <1>1, <1>2, <1>3, LastOfIs DEF Has, LastTerm
   <2>3. Begins(log[i], Source(m)) => Agrees(i, m) BY <1>1, <2>1, <2>2 DEF Has, SameUpTo
   <2> QED BY <1>1, <1>2, <2>1, <2>2, <2>3, Matching
@@ -294,28 +323,33 @@ LEMMA BatchExtends ==
     ASSUME Inv, LogFacts, NEW i \in Server, NEW j, NEW m \in msgs, Current(i, j, m), Agrees(i, m)
     PROVE /\ Appended(i, m) \in Logs /\ Begins(log[i], Appended(i, m))
           /\ \/ Begins(Appended(i, m), Source(m))
-             \/ Appended(i, m) = log[i] /\ Begins(Source(m), log[i]) /\ m.rollbackId = cursor[i]
+             \/ Appended(i, m) = log[i] /\ Known(log[i], m.commitPoint) /\ m.rollbackId = cursor[i]
 <1>1. IsBatch(m) /\ BatchOK(m) /\ Source(m) \in Logs /\ log[i] \in Logs /\ m.index = Len(log[i])
   BY BatchFacts
 <1>2. CASE Begins(log[i], Source(m))
   <2>1. PICK n \in Nat :
             n = Min2(m.index + MaxEntries, Len(Source(m))) /\ m.index <= n /\ n <= Len(Source(m))
     BY <1>1, <1>2 DEF Min2, SameUpTo, Logs
-  <2>2. SubSeq(m.entries, IF m.exclusive \/ m.index = 0 THEN 1 ELSE 2, Len(m.entries))
-            = SubSeq(Source(m), m.index + 1, n)
-    BY <1>1, <2>1 DEF BatchOK, IsCutFrom, Logs, Max2
-  <2>3. Appended(i, m) = log[i] \o SubSeq(Source(m), m.index + 1, n) BY <2>2 DEF Appended
-  <2> QED BY <1>1, <1>2, <2>1, <2>3 DEF SameUpTo, Logs
+  <2>2. Appended(i, m) = log[i] \o SubSeq(Source(m), m.index + 1, n)
+    BY <1>1, <2>1 DEF BatchOK, IsCutFrom, NewIn, Appended
+  <2> QED BY <1>1, <1>2, <2>1, <2>2 DEF SameUpTo, Logs
 <1>3. CASE ~ Begins(log[i], Source(m))
   <2>1. m.exclusive /\ m.rollbackId = cursor[i] BY <1>3, BatchFacts DEF Agrees
   <2>2. PICK n \in msgs :
             IsBatch(n) /\ n.from = m.from /\ n.rollbackId = m.rollbackId
-            /\ Begins(log[i], Source(n))
+            /\ Begins(log[i], Source(n)) /\ n.index <= Len(log[i])
     BY <1>1, <2>1 DEF CursorsInv, HasCursor, Current, BatchOK
-  <2>3. Source(n) \in Logs BY <2>2 DEF MessagesInv, MessageOK, BatchOK, IsLog
-  <2>4. Begins(Source(m), log[i]) BY <1>1, <1>3, <2>2, <2>3, BeginsOrders DEF BatchesInv
-  <2>5. m.entries = <<>> BY <1>1, <2>1, <2>4 DEF BatchOK, IsCutFrom, Logs, Min2, SameUpTo
-  <2>6. Appended(i, m) = log[i] BY <1>1, <2>1, <2>5 DEF Appended, Logs
+  <2>3. Source(n) \in Logs /\ n.index \in Nat
+    BY <2>2 DEF MessagesInv, MessageOK, BatchOK, IsLog, IsCutFrom
+  <2>4. Len(Source(m)) <= Len(log[i]) /\ Known(log[i], m.commitPoint)
+    <3>1. ~ Precedes(Source(n), n.commitPoint, Source(m), m.index)
+      BY <1>1, <1>3, <2>2, <2>3 DEF Precedes, SameUpTo, Logs
+    <3>2. Precedes(Source(m), m.commitPoint, Source(n), n.index) /\ Known(Source(m), m.commitPoint)
+      BY <1>1, <2>2, <3>1 DEF BatchesInv, BatchOK
+    <3> QED BY <1>1, <1>3, <2>2, <2>3, <3>2 DEF Precedes, Known, Has, SameUpTo, Logs
+  <2>5. NewIn(m) = <<>> BY <1>1, <2>4 DEF BatchOK, IsCutFrom, Logs, Min2
+  <2>6. Appended(i, m) = log[i] \o <<>> /\ log[i] \o <<>> = log[i]
+    BY <1>1, <2>5 DEF Appended, NewIn, Logs
   <2> QED BY <1>1, <2>1, <2>4, <2>6, BeginsItself
 <1> QED BY <1>2, <1>3
 
@@ -379,7 +413,8 @@ LEMMA QuietRefines == ASSUME Inv, Quiet PROVE Refines
   <2> QED BY <1>1, <2>2 DEF Refines, L!Next, L!StepDown, Quiet
 <1> QED BY <1>1, <1>2 DEF Refines, L!vars, Quiet
 
-USE DEF Send, SendAll, IsSilent, IsCandidacy, IsVote, IsReport, IsHeartbeatReport
+USE DEF Send, SendAll, IsSilent, IsCandidacy, IsVote, IsReport, IsHeartbeatReport,
+        durableVars, electionVars, sourceVars, positionVars, historyVars
 
 LEMMA ElectionRefines ==
     ASSUME Inv, LogFacts, NEW i \in Server, MayStand(i), state[i] # "Primary", StartElection(i)
@@ -436,7 +471,7 @@ LEMMA PullRefines ==
 <1>2. UNCHANGED <<currentTerm, Roles, written, Candidacies, Ballots, Reports, committed>>
   BY Unchanged DEF HandlePullEntriesResponse
 <1> DEFINE r == Appended(i, m)  s == Source(m)
-<1>3. r \in Logs /\ Begins(log[i], r) /\ (Begins(r, s) \/ (r = log[i] /\ Begins(s, r)))
+<1>3. r \in Logs /\ Begins(log[i], r) /\ (Begins(r, s) \/ (r = log[i] /\ Known(r, m.commitPoint)))
   BY <1>1, BatchExtends
 <1>4. /\ IsLog(written, s, m.term) /\ Known(s, m.commitPoint) /\ log[i] \in Logs /\ s \in Logs
       /\ m.term \in 0 .. currentTerm[i] /\ currentTerm[i] \in Terms
@@ -448,7 +483,7 @@ LEMMA PullRefines ==
     <3> QED BY <1>3, <3>1, <3>2 DEF IsLog
   <2>2. Known(r, commitPoint[i]) BY <1>3, <1>4 DEF LogsOK, Known, Has, SameUpTo, Logs
   <2>3. Known(r, NoPosition) BY DEF Known, NoPosition, Position, Places
-  <2>4. Known(r, LearnedFrom(m, r)) BY <1>3, <1>4, <2>3, PointIsLearned DEF LearnedFrom
+  <2>4. Known(r, LearnedFrom(m, r)) BY <1>3, <1>4, <2>3, PointIsLearned DEF LearnedFrom, LogsOK
   <2> QED BY <1>1, <1>3, <1>4, <2>1, <2>2, <2>4, PointMayBeKnown DEF LogsOK
 <1>6. CASE r = log[i]
   <2>1. UNCHANGED log BY <1>1, <1>6 DEF LogTypes
@@ -599,6 +634,184 @@ LEMMA StepRefines == ASSUME Inv, LogFacts, [Next]_vars PROVE Refines
         DEF Next, WriteFirstEntry, ClientRequest, Writable, Refines, L!Next
 
 -----------------------------------------------------------------------------
+\* Snapshots
+
+\* The actions that are the same with and without snapshots.
+Common(i) ==
+    \/ Timeout(i) \/ BecomeCandidate(i) \/ BecomePrimary(i) \/ WriteFirstEntry(i) \/ PullEntries(i)
+    \/ GetMore(i) \/ UpdatePosition(i) \/ AdvanceCommitPoint(i) \/ StartReadRound(i) \/ AnswerReads(i)
+    \/ \E t \in 1 .. MaxTerm : UpdateTerm(i, t)
+    \/ \E v \in Value : ClientRequest(i, v)
+    \/ \E r \in Read : ClientRead(i, r)
+    \/ \E heard \in SUBSET Server : LoseQuorum(i, heard)
+    \/ \E j \in Server :
+        \/ HandleRequestVoteRequest(i, j) \/ HandleRequestVoteResponse(i, j) \/ ChooseSyncSource(i, j)
+        \/ HandlePullEntriesResponse(i, j) \/ Rollback(i, j) \/ LeaveSyncSource(i, j)
+        \/ HandleUpdatePositionRequest(i, j) \/ Heartbeat(i, j) \/ HandleHeartbeatRequest(i, j)
+        \/ HandleHeartbeatResponse(i, j) \/ StepDown(i, j) \/ HandleStepUpRequest(i, j)
+
+LEMMA CommonIs ==
+    /\ Other <=> UNCHANGED base /\ \E i \in Server : Common(i)
+    /\ Next <=> \E i \in Server :
+                    Common(i) \/ Restart(i) \/ \E j \in Server : HandlePullEntriesRequest(i, j)
+  BY DEF Other, Next, Common, SyncTimeout, SyncBecomeCandidate, SyncUpdateTerm, SyncBecomePrimary,
+         SyncHandleRequestVoteRequest, SyncHandleRequestVoteResponse, SyncWriteFirstEntry,
+         SyncClientRequest, SyncChooseSyncSource, SyncPullEntries, SyncGetMore, SyncRollback,
+         SyncHandlePullEntriesResponse, SyncLeaveSyncSource, SyncUpdatePosition, SyncHeartbeat,
+         SyncHandleUpdatePositionRequest, SyncAdvanceCommitPoint, SyncHandleHeartbeatRequest,
+         SyncHandleHeartbeatResponse, SyncClientRead, SyncStartReadRound, SyncAnswerReads,
+         SyncStepDown, SyncHandleStepUpRequest, SyncLoseQuorum
+
+\* The only use of MaxRetained, which servers leave at 0.
+LEMMA BaseIs ==
+    ASSUME Inv, LogFacts, NEW i \in Server
+    PROVE /\ log[i] \in Logs /\ base[i] \in Nat /\ base[i] <= Len(log[i]) /\ Oldest(i) = base[i]
+          /\ Known(log[i], BasePosition(i))
+          /\ base[i] > 0 =>
+                 \E t \in 1 .. MaxTerm : t <= currentTerm[i] /\ IsSnapshot(SubSeq(log[i], 1, base[i]), t)
+<1> DEFINE r == SubSeq(log[i], 1, base[i])
+<1>1. log[i] \in Logs /\ base[i] \in Nat /\ base[i] <= Len(log[i]) /\ Oldest(i) = base[i]
+  BY DEF LogTypes, Logs, BasesInv, IsBase, Has, Oldest, MaxRetained, Max2
+<1>2. r \in Logs /\ Len(r) = base[i] /\ SameUpTo(r, log[i], base[i]) /\ BasePosition(i) = LastOf(r)
+  BY <1>1, Prefixes DEF Logs, BasePosition
+<1> HIDE DEF r
+<1>3. Known(log[i], BasePosition(i))
+  BY <1>1, <1>2, LastOfIs DEF BasesInv, IsBase, Known, Has, SameUpTo
+<1>4. ASSUME base[i] > 0 PROVE \E t \in 1 .. MaxTerm : t <= currentTerm[i] /\ IsSnapshot(r, t)
+  <2>1. PICK t \in 1 .. MaxTerm : Has(log[i], t, base[i]) /\ Settled(t, base[i])
+    BY <1>4 DEF BasesInv, IsBase
+  <2>2. t <= currentTerm[i] /\ SameUpTo(log[i], written[t], base[i])
+    BY <2>1 DEF LogsOK, IsLog, Sorted, Copied, Has
+  <2> QED BY <1>2, <2>1, <2>2 DEF IsSnapshot, Has, SameUpTo
+<1> QED BY <1>1, <1>3, <1>4 DEF r
+
+\* Member i answers a query with m.
+Answers(i, m) ==
+    \E n \in msgs : /\ n.type = "PullEntriesRequest"
+                    /\ m = IF n.index < Oldest(i) THEN SnapshotResponse(i, n) ELSE EntriesResponse(i, n)
+
+LEMMA AnswerIs ==
+    ASSUME Inv, LogFacts, NEW i \in Server, NEW m, Answers(i, m)
+    PROVE /\ m.from = i /\ m.term = currentTerm[i]
+          /\ m.commitPoint = commitPoint[i] /\ m.rollbackId = rollbackId[i]
+          /\ \/ m.type = "SnapshotResponse" /\ SnapshotOK(m)
+             \/ IsBatch(m) /\ IsCutFrom(m, log[i]) /\ base[i] <= m.index
+<1> log[i] \in Logs /\ base[i] \in Nat /\ base[i] <= Len(log[i]) /\ Oldest(i) = base[i] BY BaseIs
+<1>1. PICK n \in msgs : /\ n.index \in Nat
+                        /\ m = IF n.index < base[i] THEN SnapshotResponse(i, n) ELSE EntriesResponse(i, n)
+  BY DEF Answers, MessagesInv, MessageOK
+<1> DEFINE last == Min2(n.index + MaxEntries, Len(log[i]))
+           cut == SubSeq(log[i], IF n.exclusive THEN n.index + 1 ELSE Max2(n.index, 1), last)
+           first == Entry(log[i][n.index].term, Nil)
+           a == PullEntriesResponse(i, n.from, n.index, n.exclusive)
+           Fields(x) == /\ x.from = i /\ x.term = currentTerm[i] /\ x.position = LastOf(log[i])
+                        /\ x.commitPoint = commitPoint[i] /\ x.rollbackId = rollbackId[i]
+                        /\ x.index = n.index /\ x.exclusive = n.exclusive
+<1>2. /\ Fields(a) /\ IsBatch(a) /\ a.entries = cut
+      /\ \A x \in {"type", "from", "term", "position", "commitPoint", "rollbackId", "index",
+                   "exclusive", "entries"} : x \in DOMAIN a
+  BY DEF PullEntriesResponse, IsBatch, LastPosition
+<1>3. CASE n.index < base[i]
+  <2>1. Fields(m) /\ m.type = "SnapshotResponse" /\ m.entries = SubSeq(log[i], 1, base[i])
+    BY <1>1, <1>2, <1>3 DEF SnapshotResponse
+  <2> QED BY <1>1, <1>3, <2>1, BaseIs DEF SnapshotOK, Logs
+<1>4. CASE base[i] <= n.index
+  <2> DEFINE Trimmed == /\ n.index \in 1 .. Len(log[i]) /\ ~ n.exclusive
+                        /\ m.entries = <<first>> \o Tail(cut)
+  <2>1. Fields(m) /\ IsBatch(m) /\ (m.entries = cut \/ Trimmed)
+    BY <1>1, <1>2, <1>4 DEF EntriesResponse, IsBatch
+  <2> /\ n.index \in Nat /\ m.index = n.index /\ m.exclusive = n.exclusive
+      /\ m.position = LastOf(log[i]) /\ last \in 0 .. Len(log[i])
+      /\ n.index <= last <=> n.index <= Len(log[i])
+    BY <1>1, <2>1 DEF Min2, Logs
+  <2>2. m.entries = cut => IsCutFrom(m, log[i]) BY DEF IsCutFrom, NewIn, Max2, Logs
+  <2>3. ASSUME Trimmed PROVE IsCutFrom(m, log[i])
+    <3> DEFINE rest == SubSeq(log[i], n.index + 1, last)
+    <3>1. first \in Entries /\ first.term = log[i][n.index].term BY <2>3 DEF Entry, Entries, Logs
+    <3>2. Tail(cut) = rest /\ rest \in Logs BY <2>3 DEF Max2, Logs
+    <3>3. ASSUME NEW e \in Entries, NEW s \in Logs, m.entries = <<e>> \o s
+          PROVE m.entries # <<>> /\ m.entries[1] = e /\ SubSeq(m.entries, 2, Len(m.entries)) = s
+      BY <3>3 DEF Logs
+    <3> QED BY <2>3, <3>1, <3>2, <3>3 DEF IsCutFrom, NewIn
+  <2> QED BY <1>4, <2>1, <2>2, <2>3
+<1> QED BY <1>1, <1>3, <1>4
+
+\* Member i replaces its log with snapshot r, which is longer and ends in term t.
+Syncs(i, t, r) ==
+    /\ IsSnapshot(r, t) /\ t <= currentTerm[i] /\ Len(log[i]) < Len(r) /\ ~ Writable(i)
+    /\ log' = [log EXCEPT ![i] = r] /\ base' = [base EXCEPT ![i] = Len(r)]
+    /\ commitPoint' = [commitPoint EXCEPT ![i] = Position(t, Len(r))]
+    /\ UNCHANGED <<currentTerm, Roles, written, Candidacies, Ballots, Reports, committed>>
+
+LEMMA SyncIs ==
+    ASSUME Inv, LogFacts, NEW i \in Server, NEW j \in Server, InitialSync(i, j)
+    PROVE \E t \in 1 .. MaxTerm, r \in Logs : Syncs(i, t, r)
+<1>1. PICK m \in msgs :
+          /\ SnapshotOK(m) /\ m.term \in Terms /\ CurrentSnapshot(i, j, m)
+          /\ log' = [log EXCEPT ![i] = m.entries] /\ base' = [base EXCEPT ![i] = Len(m.entries)]
+          /\ commitPoint' = [commitPoint EXCEPT ![i] = LastOf(m.entries)]
+  BY DEF InitialSync, MessagesInv, MessageOK
+<1>2. PICK t \in 1 .. MaxTerm : /\ IsSnapshot(m.entries, t) /\ t <= currentTerm[i]
+                                /\ Len(log[i]) < Len(m.entries) /\ ~ Writable(i)
+  BY <1>1 DEF SnapshotOK, CurrentSnapshot, WritersInv, LogTypes
+<1>3. m.entries \in Logs /\ LastOf(m.entries) = Position(t, Len(m.entries))
+  BY <1>2 DEF IsSnapshot, Has, LastOf
+<1>4. UNCHANGED <<currentTerm, Roles, written, Candidacies, Ballots, Reports, committed>>
+  BY Unchanged DEF InitialSync
+<1> QED BY <1>1, <1>2, <1>3, <1>4 DEF Syncs
+
+\* Member i restarts with commit point p.
+Recalls(i, p) ==
+    /\ Known(log[i], p) /\ commitPoint' = [commitPoint EXCEPT ![i] = p]
+    /\ Roles' = [Roles EXCEPT ![i] = "Secondary"]
+    /\ UNCHANGED <<currentTerm, log, written, Candidacies, Ballots, Reports, committed>>
+
+LEMMA SyncRefines ==
+    ASSUME Inv, LogFacts, [SyncNext]_syncVars
+    PROVE \/ Refines
+          \/ \E i \in Server : Recalls(i, BasePosition(i))
+          \/ \E i \in Server, t \in 1 .. MaxTerm, r \in Logs : Syncs(i, t, r)
+<1>1. ASSUME NEW i \in Server, NEW j \in Server, SyncHandlePullEntriesRequest(i, j) PROVE Quiet
+  <2>1. PICK m : Send(m) /\ Answers(i, m) BY <1>1, Zenon DEF SyncHandlePullEntriesRequest, Answers
+  <2>2. IsSilent(m) BY <2>1, AnswerIs DEF IsBatch, IsHeartbeat
+  <2> QED BY <1>1, <2>1, <2>2 DEF Quiet, SyncHandlePullEntriesRequest
+<1>2. ASSUME NEW i \in Server, SyncRestart(i) PROVE Recalls(i, BasePosition(i))
+  BY <1>2, BaseIs, RolesAre, Unchanged DEF SyncRestart, SyncCrash, Recalls
+<1> QED
+  BY <1>1, <1>2, SyncIs, CommonIs, StepRefines, QuietRefines DEF SyncNext, syncVars, TakeSnapshot
+
+NoSnapshots == base = [i \in Server |-> 0]
+
+LEMMA PlainIsSync ==
+    ASSUME Inv, LogFacts, NoSnapshots, NoSnapshots', [Next]_vars PROVE [SyncNext]_syncVars
+<1> UNCHANGED base /\ \A i \in Server : base[i] = 0 /\ Oldest(i) = 0 BY BaseIs DEF NoSnapshots
+<1>1. ASSUME NEW i \in Server, Restart(i) PROVE SyncRestart(i)
+  <2>1. BasePosition(i) = NoPosition BY DEF BasePosition, LastOf, LogTypes, Logs
+  <2> QED BY <1>1, <2>1 DEF Restart, Crash, SyncRestart, SyncCrash
+<1>2. \A i, j \in Server : HandlePullEntriesRequest(i, j) => SyncHandlePullEntriesRequest(i, j)
+  BY DEF HandlePullEntriesRequest, SyncHandlePullEntriesRequest, EntriesResponse, MessagesInv,
+         MessageOK
+<1> QED BY <1>1, <1>2, CommonIs DEF SyncNext, syncVars
+
+\* Log r has the first n committed entries.
+IsCommitted(r, n) == SameUpTo(r, L!Chosen, n)
+
+LEMMA BasesAreCommitted ==
+    ASSUME Inv, LogFacts, NEW i \in Server
+    PROVE IsCommitted(log[i], base[i]) /\ IsCommitted(log[i], commitPoint[i].index)
+<1>1. ASSUME NEW t \in 1 .. MaxTerm, NEW n \in Nat, Has(log[i], t, n), Settled(t, n)
+      PROVE IsCommitted(log[i], n)
+  <2>1. SameUpTo(log[i], written[t], n) BY <1>1 DEF LogsOK, IsLog, Copied, Has
+  <2>2. Has(written[t], t, n) BY <1>1, <2>1 DEF Has, SameUpTo
+  <2>3. SameUpTo(written[t], L!Chosen, n) BY <1>1, <2>2 DEF SettledOK
+  <2> QED BY <2>1, <2>3 DEF IsCommitted, SameUpTo
+<1>2. IsCommitted(log[i], 0) BY DEF IsCommitted, SameUpTo, SettledOK, LogTypes, Logs
+<1>3. commitPoint[i].index \in Nat /\ IsBase(log[i], commitPoint[i].index)
+  BY DEF LogsOK, Known, Places, IsBase
+<1>4. base[i] \in Nat /\ IsBase(log[i], base[i]) BY DEF BasesInv
+<1> QED BY <1>1, <1>2, <1>3, <1>4 DEF IsBase
+
+-----------------------------------------------------------------------------
 \* The actions that can change each variable
 
 Sends(i, m) ==
@@ -606,8 +819,7 @@ Sends(i, m) ==
     \/ m \in VoteRequests(i, FALSE) /\ votedFor' = [votedFor EXCEPT ![i] = i]
     \/ \E j \in Server, n \in msgs :
         m = RequestVoteResponse(i, j, n.dryRun, Grants(i, j, n)) /\ Vote(i, j, n, Grants(i, j, n))
-    \/ \E j \in Server, n \in msgs :
-        n.type = "PullEntriesRequest" /\ m = PullEntriesResponse(i, j, n.index, n.exclusive)
+    \/ Answers(i, m)
     \/ m = UpdatePositionRequest(i, syncSource[i])
     \/ \E j \in Server : m = HeartbeatRequest(i, j) \/ \E round : m = HeartbeatResponse(i, j, round)
     \/ \E x : \/ m = PullEntriesRequest(i, syncSource[i], x)
@@ -628,9 +840,9 @@ ElectionChanges ==
 SourceChanges ==
     \/ UNCHANGED <<log, written, rollbackId, syncSource, cursor>>
     \/ \E i \in Server :
-        \/ WriteFirstEntry(i) \/ Restart(i) \/ (\E v \in Value : ClientRequest(i, v))
+        \/ WriteFirstEntry(i) \/ SyncRestart(i) \/ (\E v \in Value : ClientRequest(i, v))
         \/ \E j \in Server : \/ ChooseSyncSource(i, j) \/ LeaveSyncSource(i, j)
-                             \/ HandlePullEntriesResponse(i, j) \/ Rollback(i, j)
+                             \/ HandlePullEntriesResponse(i, j) \/ Rollback(i, j) \/ InitialSync(i, j)
 
 PositionChanges ==
     \/ UNCHANGED lastPosition
@@ -640,31 +852,56 @@ PositionChanges ==
         \/ \E j \in Server, m \in msgs :
             IsHeartbeat(m) /\ m.from = j /\ m.term <= currentTerm[i] /\ LearnByHeartbeat(i, j, m)
 
+BaseChanges ==
+    UNCHANGED base \/ \E i \in Server : TakeSnapshot(i) \/ \E j \in Server : InitialSync(i, j)
+
+LEMMA CommonChanges ==
+    ASSUME NEW i \in Server, Common(i)
+    PROVE MessageChanges /\ ElectionChanges /\ SourceChanges /\ PositionChanges
+<1> USE DEF MessageChanges, ElectionChanges, SourceChanges, PositionChanges, Sends
+<1>1. CASE Timeout(i) \/ StartElection(i)
+  BY <1>1 DEF Timeout, StartDryRun, StartElection, RunForElection
+<1>2. CASE \E j \in Server : HandleRequestVoteRequest(i, j) BY <1>2 DEF HandleRequestVoteRequest, Vote
+<1>3. CASE \/ TakeOver(i) \/ Resign(i) \/ (\E t \in 1 .. MaxTerm : UpdateTerm(i, t))
+           \/ \E j \in Server : HandleRequestVoteResponse(i, j)
+  BY <1>3 DEF TakeOver, Resign, UpdateTerm, HandleRequestVoteResponse
+<1>4. CASE WriteFirstEntry(i) \/ AdvanceCommitPoint(i) \/ \E v \in Value : ClientRequest(i, v)
+  BY <1>4 DEF WriteFirstEntry, ClientRequest, Write, AdvanceCommitPoint, CommitUpTo
+<1>5. CASE \/ PullEntries(i) \/ GetMore(i) \/ UpdatePosition(i)
+           \/ \E j \in Server : Heartbeat(i, j) \/ StepDown(i, j)
+  BY <1>5 DEF PullEntries, GetMore, UpdatePosition, Heartbeat, StepDown
+<1>6. CASE StartReadRound(i) \/ AnswerBatch(i) \/ \E r \in Read : ClientRead(i, r)
+  BY <1>6 DEF StartReadRound, AnswerBatch, ClientRead
+<1>7. CASE \E j \in Server : \/ ChooseSyncSource(i, j) \/ LeaveSyncSource(i, j)
+                             \/ HandlePullEntriesResponse(i, j) \/ Rollback(i, j)
+  BY <1>7 DEF ChooseSyncSource, LeaveSyncSource, HandlePullEntriesResponse, Rollback
+<1>8. CASE \E j \in Server : HandleHeartbeatRequest(i, j) \/ HandleHeartbeatResponse(i, j)
+  BY <1>8 DEF HandleHeartbeatRequest, HandleHeartbeatResponse, IsHeartbeat
+<1>9. CASE \E j \in Server : HandleUpdatePositionRequest(i, j) BY <1>9 DEF HandleUpdatePositionRequest
+<1> HIDE DEF MessageChanges, ElectionChanges, SourceChanges, PositionChanges, Sends
+<1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>7, <1>8, <1>9
+        DEF Common, BecomeCandidate, HandleStepUpRequest, BecomePrimary, LoseQuorum, AnswerReads
+
 LEMMA Changes ==
-    ASSUME [Next]_vars PROVE MessageChanges /\ ElectionChanges /\ SourceChanges /\ PositionChanges
-<1> USE DEF Next, vars, BecomeCandidate, BecomePrimary, PullEntries, GetMore,
-            HandlePullEntriesRequest, UpdatePosition, AdvanceCommitPoint, CommitUpTo, Heartbeat,
-            HandleHeartbeatRequest, HandleHeartbeatResponse, ClientRead, StartReadRound,
-            AnswerReads, AnswerBatch, StepDown, HandleStepUpRequest, LoseQuorum, Resign,
-            HandleUpdatePositionRequest
-<1>1. SourceChanges
-  BY DEF SourceChanges, Timeout, StartDryRun, StartElection, RunForElection, TakeOver, UpdateTerm,
-         HandleRequestVoteRequest, Vote, HandleRequestVoteResponse
-<1> USE DEF WriteFirstEntry, ClientRequest, Write, Restart, Crash, ChooseSyncSource,
-            LeaveSyncSource, HandlePullEntriesResponse, Rollback
-<1>2. ElectionChanges BY DEF ElectionChanges
-<1> USE DEF Timeout, StartDryRun, StartElection, RunForElection, TakeOver, UpdateTerm,
-            HandleRequestVoteRequest, Vote, HandleRequestVoteResponse
-<1>3. PositionChanges BY DEF PositionChanges, IsHeartbeat
-<1>4. MessageChanges BY DEF MessageChanges, Sends
-<1> QED BY <1>1, <1>2, <1>3, <1>4
+    ASSUME [SyncNext]_syncVars
+    PROVE MessageChanges /\ ElectionChanges /\ SourceChanges /\ PositionChanges /\ BaseChanges
+<1> DEFINE Goal == MessageChanges /\ ElectionChanges /\ SourceChanges /\ PositionChanges
+<1>1. UNCHANGED vars \/ (\E i \in Server : SyncRestart(i) \/ \E j \in Server : InitialSync(i, j)) => Goal
+  BY DEF vars, SyncRestart, SyncCrash, InitialSync, MessageChanges, ElectionChanges, SourceChanges,
+         PositionChanges
+<1>2. \A i, j \in Server : SyncHandlePullEntriesRequest(i, j) => Goal /\ UNCHANGED base
+  BY DEF SyncHandlePullEntriesRequest, Sends, Answers, MessageChanges, ElectionChanges,
+         SourceChanges, PositionChanges
+<1>3. \A i : (SyncRestart(i) => UNCHANGED base) /\ (TakeSnapshot(i) => UNCHANGED vars)
+  BY DEF SyncRestart, SyncCrash, TakeSnapshot
+<1> QED BY <1>1, <1>2, <1>3, CommonIs, CommonChanges DEF SyncNext, syncVars, BaseChanges
 
 -----------------------------------------------------------------------------
 \* Every step keeps Inv
 
 InStep ==
     /\ Inv /\ LogFacts /\ LogFacts' /\ StepFacts
-    /\ MessageChanges /\ ElectionChanges /\ SourceChanges /\ PositionChanges
+    /\ MessageChanges /\ ElectionChanges /\ SourceChanges /\ PositionChanges /\ BaseChanges
 
 USE DEF InStep
 
@@ -690,14 +927,30 @@ LEMMA ElectionsNext ==
 <1>4. CandidatesInv' BY <1>1 DEF CandidatesInv, MayStand
 <1> QED BY <1>3, <1>4
 
+\* A snapshot ends at a commit point, and no member loses the entry at a commit point.
+LEMMA BasesNext == ASSUME InStep PROVE BasesInv' /\ \A k \in Server : base[k] <= base'[k]
+<1> DEFINE Moves(i, n) == base' = [base EXCEPT ![i] = n] /\ base[i] <= n /\ IsBase(log[i], n)'
+<1>1. \A k \in Server, n \in Nat : IsBase(log[k], n) => IsBase(log[k], n)' BY DEF IsBase, StepFacts
+<1>2. ASSUME NEW i \in Server, TakeSnapshot(i) PROVE \E n \in Nat : Moves(i, n)
+  <2>1. commitPoint[i].index \in Nat /\ IsBase(log[i], commitPoint[i].index)
+    BY DEF LogsOK, Known, Places, IsBase
+  <2> QED BY <1>1, <1>2, <2>1 DEF TakeSnapshot
+<1>3. ASSUME NEW i \in Server, NEW t \in 1 .. MaxTerm, NEW r \in Logs, Syncs(i, t, r)
+      PROVE Len(r) \in Nat /\ Moves(i, Len(r))
+  <2>1. base[i] \in 0 .. Len(log[i]) /\ Len(log[i]) \in Nat /\ Len(r) \in Nat /\ DOMAIN log = Server
+    BY BaseIs DEF Logs, LogTypes
+  <2> QED BY <1>3, <2>1 DEF Syncs, IsSnapshot, IsBase, StepFacts
+<1>4. UNCHANGED base \/ \E i \in Server, n \in Nat : Moves(i, n) BY <1>2, <1>3, SyncIs DEF BaseChanges
+<1> QED BY <1>1, <1>4 DEF BasesInv
+
 \* The effect of a step on the log and the sync source of member k.
 SourceEffect(k) ==
     /\ rollbackId[k] <= rollbackId'[k]
-    /\ rollbackId'[k] = rollbackId[k] => Begins(log[k], log'[k])
+    /\ rollbackId'[k] = rollbackId[k] => Begins(log[k], log'[k]) \/ Len(log[k]) < base'[k]
     /\ Writable(k)' => syncSource'[k] = Nil
     /\ cursor'[k] # -1 => \E m \in msgs :
         IsBatch(m) /\ m.from = syncSource'[k] /\ m.rollbackId = cursor'[k]
-        /\ Begins(log'[k], Source(m))
+        /\ Begins(log'[k], Source(m)) /\ m.index <= Len(log'[k])
 
 SourceEffects ==
     /\ rollbackId' \in [Server -> Nat] /\ syncSource' \in [Server -> Server \cup {Nil}]
@@ -717,10 +970,16 @@ LEMMA SourcesNext == ASSUME InStep PROVE SourceEffects
 <1> USE <1>a, <1>b DEF SourceEffects, SourceEffect, Typed, WritersInv, CursorsInv, HasCursor
 <1>1. CASE \E i \in Server : WriteFirstEntry(i) BY <1>1, <1>d DEF WriteFirstEntry
 <1>2. CASE \E i \in Server, v \in Value : ClientRequest(i, v) BY <1>2, <1>c, <1>d DEF ClientRequest
-<1>3. CASE \E i \in Server : Restart(i) BY <1>3 DEF Restart, Crash
+<1>3. CASE \E i \in Server : SyncRestart(i) BY <1>3 DEF SyncRestart, SyncCrash
 <1>4. CASE \E i, j \in Server : ChooseSyncSource(i, j) \/ LeaveSyncSource(i, j)
   BY <1>4 DEF ChooseSyncSource, LeaveSyncSource
-<1>5. CASE \E i, j \in Server : Rollback(i, j) BY <1>5 DEF Rollback
+<1>5. ASSUME NEW i \in Server, NEW j \in Server, Rollback(i, j) PROVE SourceEffects
+  <2> HIDE DEF Typed, WritersInv, CursorsInv
+  <2>1. /\ \A k \in Server \ {i} : log'[k] = log[k]
+        /\ rollbackId' = [rollbackId EXCEPT ![i] = @ + 1] /\ UNCHANGED written
+        /\ syncSource' = [syncSource EXCEPT ![i] = Nil] /\ cursor' = [cursor EXCEPT ![i] = -1]
+    BY <1>5 DEF Rollback
+  <2> QED BY <2>1 DEF Typed, WritersInv, CursorsInv
 <1>6. CASE \E i, j \in Server : HandlePullEntriesResponse(i, j)
   <2>1. PICK i \in Server, j \in Server, m \in msgs :
             /\ Current(i, j, m) /\ Agrees(i, m) /\ log' = [log EXCEPT ![i] = Appended(i, m)]
@@ -733,10 +992,21 @@ LEMMA SourcesNext == ASSUME InStep PROVE SourceEffects
   <2>3. /\ Begins(log[i], log'[i])
         /\ Begins(log'[i], Source(m)) \/ (log'[i] = log[i] /\ m.rollbackId = cursor[i])
     BY <2>1, BatchExtends
-  <2> QED BY <2>1, <2>2, <2>3 DEF Typed, WritersInv, CursorsInv
+  <2>4. m.index <= Len(log'[i]) BY <2>1, <2>3 DEF Current, SameUpTo
+  <2> QED BY <2>1, <2>2, <2>3, <2>4 DEF Typed, WritersInv, CursorsInv
 <1>7. CASE UNCHANGED <<log, written, rollbackId, syncSource, cursor>> BY <1>7
+<1>8. ASSUME NEW i \in Server, NEW j \in Server, InitialSync(i, j) PROVE SourceEffects
+  <2> HIDE DEF Typed, WritersInv, CursorsInv
+  <2>1. Len(log[i]) < base'[i] /\ \A k \in Server \ {i} : log'[k] = log[k]
+    BY <1>8, SyncIs DEF Syncs, BasesInv
+  <2>2. cursor' = [cursor EXCEPT ![i] = -1] /\ UNCHANGED <<rollbackId, syncSource, written>>
+    BY <1>8 DEF InitialSync
+  <2> QED BY <2>1, <2>2 DEF Typed, WritersInv, CursorsInv
 <1> HIDE DEF SourceEffects
-<1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>7 DEF SourceChanges
+<1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>7, <1>8 DEF SourceChanges
+
+\* Each definition in use slows tlapm down on every step.
+HIDE DEF Send, SendAll, IsSilent, durableVars, electionVars, sourceVars, positionVars, historyVars
 
 LEMMA ToldStays ==
     ASSUME InStep, NEW j, NEW p, NEW t \in Terms, NEW u \in Terms, t <= u, Told(j, p, t)
@@ -800,21 +1070,39 @@ LEMMA BatchStays ==
 <1>3. IsLog(written', r, m.term) BY <1>1, <1>2 DEF IsLog, Copied
 <1>4. Source(m)' = r BY <1>1, <1>3, LogAtIs DEF Source, LogsOK
 <1>5. Known(r, m.commitPoint)' BY <1>1 DEF BatchOK, Known, StepFacts, Places
-<1>6. /\ m.rollbackId \in 0 .. rollbackId'[m.from]
-      /\ m.rollbackId = rollbackId'[m.from] =>
-             Begins(r, log[m.from]) /\ Begins(log[m.from], log'[m.from])
+<1>6. PICK k \in Server :
+          /\ k = m.from /\ m.rollbackId \in 0 .. rollbackId'[k]
+          /\ m.rollbackId = rollbackId'[k] =>
+                 /\ Precedes(r, m.commitPoint, log[k], base[k])
+                 /\ Begins(log[k], log'[k]) \/ Len(log[k]) < base'[k]
   BY <1>1, SourcesNext DEF BatchOK, SourceEffects, SourceEffect, Typed
-<1> QED BY <1>1, <1>3, <1>4, <1>5, <1>6, BeginsOrders DEF BatchOK, LogTypes
+<1>7. ASSUME m.rollbackId = rollbackId'[k] PROVE Precedes(r, m.commitPoint, log'[k], base'[k])
+  <2> DEFINE p == m.commitPoint
+  <2>1. log[k] \in Logs /\ log'[k] \in Logs /\ base'[k] \in Nat /\ base[k] \in 0 .. base'[k]
+    BY BasesNext DEF LogTypes, BasesInv
+  <2>2. p.index = 0 \/ /\ Has(r, p.term, p.index)
+                       /\ Has(log[k], p.term, p.index) => Has(log'[k], p.term, p.index)
+    BY <1>1 DEF BatchOK, Known, Places, StepFacts
+  <2> QED BY <1>6, <1>7, <2>1, <2>2 DEF Precedes, Has, SameUpTo, Logs
+<1> QED BY <1>1, <1>3, <1>4, <1>5, <1>6, <1>7 DEF BatchOK
 
 LEMMA MessageStays == ASSUME InStep, NEW m, MessageOK(m) PROVE MessageOK(m)'
 <1>1. \A i : Pledged(m.from, i, m.term) => Pledged(m.from, i, m.term)'
   BY ElectionsNext DEF Pledged, TermsGrow, MessageOK, LogTypes
-<1> QED BY <1>1, ToldStays, PointStaysKnown, BatchStays DEF MessageOK
+<1>2. ASSUME NEW t \in 1 .. MaxTerm, IsSnapshot(m.entries, t) PROVE IsSnapshot(m.entries, t)'
+  <2>1. written[t] \in Logs /\ written'[t] \in Logs BY DEF LogsOK, IsLog
+  <2> QED BY <1>2, <2>1, BeginsOrders DEF IsSnapshot, StepFacts, Logs
+<1>3. SnapshotOK(m) => SnapshotOK(m)' BY <1>2 DEF SnapshotOK
+<1> QED BY <1>1, <1>3, ToldStays, PointStaysKnown, BatchStays DEF MessageOK
+
+\* Batch m was cut from the log that its sender had before this step.
+IsFresh(m) ==
+    /\ Source(m)' = log[m.from] /\ m.rollbackId = rollbackId[m.from]
+    /\ m.from \in Server /\ m.index \in Nat /\ base[m.from] <= m.index
 
 LEMMA NewMessage ==
     ASSUME InStep, NEW i \in Server, NEW m \in msgs', Sends(i, m)
-    PROVE MessageOK(m)'
-          /\ (IsBatch(m) => Source(m)' = log[m.from] /\ m.rollbackId = rollbackId[m.from])
+    PROVE MessageOK(m)' /\ (IsBatch(m) => IsFresh(m))
 <1> USE DEF IsBatch, IsHeartbeat
 <1>a. /\ currentTerm[i] \in Terms /\ currentTerm'[i] \in Terms /\ log[i] \in Logs
       /\ IsLog(written, log[i], currentTerm[i]) /\ Known(log[i], commitPoint[i])
@@ -824,21 +1112,25 @@ LEMMA NewMessage ==
   <2> QED BY <1>b, <2>1 DEF Told, Reports, Carries
 <1>1. CASE m \in VoteRequests(i, TRUE)
            \/ (m \in VoteRequests(i, FALSE) /\ votedFor' = [votedFor EXCEPT ![i] = i])
-  BY <1>1, <1>a DEF VoteRequests, RequestVoteRequest, MessageOK, Pledged, Typed
+  <2>1. /\ m.type = "RequestVoteRequest" /\ m.from = i /\ m.term = currentTerm'[i]
+        /\ m.to \in Voter \ {i} /\ (m.dryRun \/ votedFor' = [votedFor EXCEPT ![i] = i])
+    BY <1>1 DEF VoteRequests, RequestVoteRequest
+  <2> QED BY <1>a, <2>1 DEF MessageOK, Pledged, Typed
 <1>2. CASE \E j \in Server, n \in msgs :
                m = RequestVoteResponse(i, j, n.dryRun, Grants(i, j, n))
                /\ Vote(i, j, n, Grants(i, j, n))
   BY <1>2, <1>a DEF RequestVoteResponse, Vote, MessageOK, Pledged, Typed
-<1>3. CASE \E j \in Server, n \in msgs :
-               n.type = "PullEntriesRequest" /\ m = PullEntriesResponse(i, j, n.index, n.exclusive)
-  <2>1. \A n \in msgs : n.type = "PullEntriesRequest" => n.index \in Nat
-    BY DEF MessagesInv, MessageOK
-  <2>2. /\ IsBatch(m) /\ m.from = i /\ m.term = currentTerm[i] /\ IsCutFrom(m, log[i])
+<1>3. CASE Answers(i, m)
+  <2>1. /\ m.from = i /\ m.term = currentTerm[i]
         /\ m.commitPoint = commitPoint[i] /\ m.rollbackId = rollbackId[i]
-    BY <1>3, <2>1 DEF PullEntriesResponse, IsCutFrom, LastPosition
-  <2>3. Source(m) = log[i] BY <1>a, <2>2, LogAtIs DEF Source, IsCutFrom, LogsOK
-  <2>4. BatchOK(m) BY <1>a, <2>2, <2>3, BeginsItself DEF BatchOK, Typed
-  <2> QED BY <1>a, <2>2, <2>3, <2>4, BatchStays DEF MessageOK
+        /\ \/ m.type = "SnapshotResponse" /\ SnapshotOK(m)
+           \/ IsBatch(m) /\ IsCutFrom(m, log[i]) /\ base[i] <= m.index
+    BY <1>3, AnswerIs
+  <2>2. IsBatch(m) => Source(m) = log[i] /\ m.index \in Nat
+    BY <1>a, <2>1, LogAtIs DEF Source, IsCutFrom, LogsOK
+  <2>3. IsBatch(m) => BatchOK(m) BY <1>a, <2>1, <2>2, BeginsItself DEF BatchOK, Typed, Precedes
+  <2>4. MessageOK(m) BY <1>a, <2>1, <2>3 DEF MessageOK
+  <2> QED BY <1>a, <2>1, <2>2, <2>3, <2>4, BatchStays, MessageStays DEF IsFresh
 <1>4. CASE m = UpdatePositionRequest(i, syncSource[i])
   <2>1. Carries(m, i) BY <1>4, ReportHasTerm
   <2>2. m.type = "UpdatePositionRequest" /\ \A j \in Server \ {i} :
@@ -861,21 +1153,27 @@ LEMMA InvNext == ASSUME InStep PROVE Inv'
 <1>1. MessagesInv' BY MessageStays, NewMessage DEF MessagesInv, MessageChanges
 <1>2. \A m \in msgs : IsBatch(m) => BatchOK(m) /\ Source(m)' = Source(m)
   BY BatchStays DEF MessagesInv, MessageOK
-<1>3. \A m \in msgs' : m \notin msgs /\ IsBatch(m) =>
-          Source(m)' = log[m.from] /\ m.rollbackId = rollbackId[m.from]
-          /\ Begins(log[m.from], log[m.from])
-  BY NewMessage, BeginsItself DEF MessageChanges, MessageOK, LogTypes
-<1>4. BatchesInv' BY <1>2, <1>3 DEF BatchesInv, BatchOK
+<1>3. \A m \in msgs' : m \notin msgs /\ IsBatch(m) => IsFresh(m) BY NewMessage DEF MessageChanges
+<1>4. BatchesInv'
+  <2>1. ASSUME NEW m \in msgs', NEW n \in msgs', IsBatch(m), IsFresh(n), m.from = n.from,
+               m.rollbackId = n.rollbackId
+        PROVE Precedes(Source(m)', m.commitPoint, Source(n)', n.index)
+    <3>1. CASE IsFresh(m) BY <2>1, <3>1, BeginsItself DEF IsFresh, Precedes, LogTypes
+    <3>2. CASE BatchOK(m) /\ Source(m)' = Source(m)
+      BY <2>1, <3>2 DEF IsFresh, BatchOK, Precedes, BasesInv, IsLog, Logs
+    <3> QED BY <1>2, <1>3, <2>1, <3>1, <3>2
+  <2> QED BY <1>2, <1>3, <2>1 DEF BatchesInv
 <1>5. CursorsInv' /\ WritersInv'
   BY <1>2, SourcesNext DEF CursorsInv, HasCursor, WritersInv, SourceEffects, SourceEffect,
               MessageChanges
 <1>6. Typed' BY ElectionsNext, SourcesNext DEF Typed, SourceEffects
-<1> QED BY <1>1, <1>4, <1>5, <1>6, ElectionsNext, PositionsNext
+<1> QED BY <1>1, <1>4, <1>5, <1>6, ElectionsNext, PositionsNext, BasesNext
 
-LEMMA InvInit == ASSUME Init PROVE Inv /\ L!Init
-<1> USE DEF Init, NoPosition, Position
+LEMMA InvInit == ASSUME SyncInit PROVE Inv /\ L!Init
+<1> USE DEF SyncInit, Init, NoPosition, Position
 <1>1. PositionsInv BY DEF PositionsInv, NoPositions, Told, Places
-<1>2. Inv BY <1>1 DEF Typed, MessagesInv, CandidatesInv, WritersInv, BatchesInv, CursorsInv
+<1>2. Inv
+  BY <1>1 DEF Typed, MessagesInv, CandidatesInv, WritersInv, BatchesInv, CursorsInv, BasesInv, IsBase
 <1>3. Candidacies = {} /\ Ballots = {} /\ Reports = {} BY DEF Candidacies, Ballots, Reports
 <1> QED BY <1>2, <1>3, ElectableAssumption DEF L!Init, Roles, L!Position, MaxTerm
 
@@ -914,7 +1212,10 @@ LEMMA SameSpecification ==
       PullLog!Backs, PullLog!HasWon, PullLog!CountsFor, PullLog!Acknowledged, PullLog!MayKnow,
       PullLog!Knows, PullLog!Supporters, PullLog!Reporters, PullLog!CommittedBy, PullLog!MapSeq,
       PullLog!ApaFoldSeqLeft, PullLog!Cardinality
+<1> HIDE DEF Refines, L!Init
 <1> QED BY <1>1, <1>2, Zenon
+
+HIDE DEF IsCandidacy, IsVote, IsReport, IsHeartbeatReport
 
 LEMMA SameOperators ==
     /\ P!Chosen = L!Chosen /\ P!Logs = Logs /\ P!Positions = Places
@@ -956,23 +1257,23 @@ LEMMA StepFactsHold == ASSUME P!InStep, LogFacts, LogFacts' PROVE StepFacts
   BY LastOfIs DEF P!LastTerm, P!LastPosition, P!PositionAt, P!Position, LastTerm, LogTypes
 <1>4. \A i \in Server : UNCHANGED written /\ Writable(i)' => Writable(i)
   BY <1>3, P!FirstEntryIsWritten DEF Writable, Roles
+<1>5. ASSUME NEW i \in Server, NEW t \in 1 .. MaxTerm, NEW n \in Nat, P!Acknowledged(t, n),
+             P!Has(log[i], t, n)
+      PROVE P!Has(log'[i], t, n)
+  BY <1>5, P!EntryIsWritten, P!AcknowledgedIsKept, P!KeptStays DEF P!InStep
 <1> QED
-  BY <1>1, <1>2, <1>4, SameOperators, P!HistoryGrows, P!LogsGrow DEF StepFacts, Settled, LogTypes
+  BY <1>1, <1>2, <1>4, <1>5, SameOperators, P!HistoryGrows, P!LogsGrow
+  DEF StepFacts, Settled, LogTypes
 
-THEOREM InvHolds == Spec => [](Inv /\ P!Inv)
-<1>1. Init => Inv /\ P!Inv BY InvInit, SameSpecification, FiniteVoters, P!InvInit
-<1>2. P!Inv' => LogFacts' BY LogFactsHold, PTL
-<1>3. Inv /\ P!Inv /\ [Next]_vars => P!InStep /\ P!Inv'
-  BY LogFactsHold, StepRefines, SameSpecification, FiniteVoters, P!StepBegins, P!InvNext
-<1>4. Inv /\ P!Inv /\ [Next]_vars => Inv'
-  BY <1>2, <1>3, LogFactsHold, StepFactsHold, Changes, InvNext
-<1> QED BY <1>1, <1>3, <1>4, PTL DEF Spec
-
-THEOREM Refinement == Spec => RefinesPullLog
-<1>1. Init => PullLog!Init BY InvInit, SameSpecification
-<1>2. Inv /\ P!Inv /\ [Next]_vars => [PullLog!Next]_PullLog!vars
-  BY LogFactsHold, StepRefines, SameSpecification
-<1> QED BY <1>1, <1>2, InvHolds, PTL DEF Spec, RefinesPullLog, PullLog!Spec
+LEMMA StepIsAnyStep == ASSUME Inv, LogFacts, [SyncNext]_syncVars PROVE P!AnyStep
+<1>1. ASSUME NEW i \in Server, NEW p, Recalls(i, p) PROVE p \in P!Positions /\ P!Recall(i, p)
+  BY <1>1, SameOperators DEF Recalls, Known, Settled, P!Recall, P!IsCommitPoint
+<1>2. ASSUME NEW i \in Server, NEW t, NEW r, Syncs(i, t, r) PROVE r \in P!Logs /\ P!Install(i, t, r)
+  <2>1. P!LastTerm(i) = LastTerm(i)
+    BY LastOfIs DEF P!LastTerm, P!LastPosition, P!PositionAt, P!Position, LastTerm, LogTypes
+  <2> QED BY <1>2, <2>1, SameOperators, RolesAre
+          DEF Syncs, IsSnapshot, Settled, Writable, Position, P!Install, P!Position
+<1> QED BY <1>1, <1>2, SyncRefines, SameSpecification DEF P!AnyStep, P!SnapshotStep, P!Installs
 
 \* PullLog's theorem is about the entries. Here each entry also keeps the term that committed it.
 LEMMA CommittedGrows == ASSUME P!InStep PROVE ReplicatedLog!Next
@@ -985,10 +1286,41 @@ LEMMA CommittedGrows == ASSUME P!InStep PROVE ReplicatedLog!Next
   BY <1>1, <1>2, P!CommittedByIs DEF P!CommitChanges, P!Commit, P!CommitAt, SameUpTo
 <1> QED BY <1>1, <1>3, PrefixIsSame DEF ReplicatedLog!Next, ReplicatedLog!IsPrefix
 
-THEOREM Safety == Spec => RefinesReplicatedLog
-<1>1. Init => ReplicatedLog!Init BY DEF Init, ReplicatedLog!Init
-<1>2. Inv /\ P!Inv /\ [Next]_vars => P!InStep
-  BY LogFactsHold, StepRefines, SameSpecification, FiniteVoters, P!StepBegins
-<1>3. P!InStep => [ReplicatedLog!Next]_ReplicatedLog!vars BY CommittedGrows
-<1> QED BY <1>1, <1>2, <1>3, InvHolds, PTL DEF Spec, RefinesReplicatedLog, ReplicatedLog!Spec
+SafetyInv == Inv /\ P!Inv
+
+LEMMA SafetyInit == SyncInit => SafetyInv /\ PullLog!Init /\ ReplicatedLog!Init
+<1>1. SyncInit => ReplicatedLog!Init BY DEF SyncInit, Init, ReplicatedLog!Init
+<1> QED BY <1>1, InvInit, SameSpecification, FiniteVoters, P!InvInit DEF SafetyInv
+
+LEMMA SafetyNext ==
+    SafetyInv /\ [SyncNext]_syncVars => SafetyInv' /\ [ReplicatedLog!Next]_ReplicatedLog!vars
+<1>1. P!Inv' => LogFacts' BY LogFactsHold, PTL
+<1>2. SafetyInv /\ [SyncNext]_syncVars => P!InStep /\ P!Inv'
+  BY LogFactsHold, StepIsAnyStep, FiniteVoters, P!StepBegins, P!InvNext DEF SafetyInv
+<1> QED BY <1>1, <1>2, LogFactsHold, StepFactsHold, Changes, InvNext, CommittedGrows DEF SafetyInv
+
+\* The second half of SnapshotsAreCommitted.
+SnapshotsHoldCommitted == \A i \in Server : \A k \in 1 .. base[i] : k <= Len(committed) /\ Holds(i, k)
+
+THEOREM Safety ==
+    SyncSpec => RefinesReplicatedLog /\ [](CommitPointIsCommitted /\ SnapshotsHoldCommitted)
+<1>1. SafetyInv => CommitPointIsCommitted /\ SnapshotsHoldCommitted
+  <2> HAVE SafetyInv
+  <2>1. Inv /\ LogFacts /\ P!ChosenOK /\ P!Chosen = L!Chosen
+    BY LogFactsHold, FiniteVoters, P!Types, SameOperators DEF SafetyInv, P!Inv
+  <2>2. ASSUME NEW i \in Server, NEW n \in Nat, IsCommitted(log[i], n)
+        PROVE n <= Len(committed) /\ \A k \in 1 .. n : k <= Len(committed) /\ Holds(i, k)
+    BY <2>1, <2>2 DEF IsCommitted, SameUpTo, P!ChosenOK, Holds, LogTypes, Logs
+  <2> QED BY <2>1, <2>2, BasesAreCommitted
+          DEF CommitPointIsCommitted, SnapshotsHoldCommitted, BasesInv, LogTypes, Places
+<1> QED BY <1>1, SafetyInit, SafetyNext, PTL DEF SyncSpec, RefinesReplicatedLog, ReplicatedLog!Spec
+
+\* NoSnapshots restricts nothing in PullRaft.tla, which does not have the variable `base`.
+THEOREM Refinement == Spec /\ []NoSnapshots => RefinesPullLog /\ RefinesReplicatedLog
+<1>1. Init /\ NoSnapshots => SyncInit BY DEF SyncInit, NoSnapshots
+<1>2. SafetyInv /\ NoSnapshots /\ NoSnapshots' /\ [Next]_vars =>
+          [SyncNext]_syncVars /\ [PullLog!Next]_PullLog!vars
+  BY LogFactsHold, PlainIsSync, StepRefines, SameSpecification DEF SafetyInv
+<1> QED BY <1>1, <1>2, SafetyInit, SafetyNext, PTL
+        DEF Spec, RefinesPullLog, PullLog!Spec, RefinesReplicatedLog, ReplicatedLog!Spec
 =============================================================================
