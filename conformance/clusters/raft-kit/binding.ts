@@ -1,12 +1,13 @@
 /** `raftBinding`, which binds one node of any Raft. */
 import { usageError } from '../../checker/index.ts';
-import { type AnyBinding, anyBinding, BindingError, type Fields, suggestion, typedAs } from '../../runner/index.ts';
+import { type AnyBinding, anyBinding, BindingError, suggestion } from '../../runner/index.ts';
 import { ChildDriver, COMMAND, type Command, type FieldRule, FUNCTION, fieldMisfits, TIMEOUT } from '../../runner/index-node.ts';
 import type { RaftAdapter } from './adapter.ts';
+import { childNodes } from './child-nodes.ts';
 import type { Faults } from './cluster.ts';
 import { InProcessNodes } from './in-process.ts';
 import { specPath } from './judge.ts';
-import { type Nodes, statusOf } from './nodes.ts';
+import type { Nodes } from './nodes.ts';
 import { type RaftRule, RULES } from './rules.ts';
 import { MAX_NODES, parseSchedule, type Schedule } from './schedule.ts';
 
@@ -110,32 +111,6 @@ export function withSchedule(binding: AnyBinding, schedule: string): RaftBinding
   if (!isRaftBinding(binding)) throw usageError('`schedule` needs a binding from raftBinding');
   const models = binding.models.map((model) => ({ ...model, walks: { count: 0, depth: STEPS } }));
   return { ...binding, models, kit: { ...binding.kit, schedules: [parseSchedule(schedule)] } };
-}
-
-/** The network carries a child's `message` and `payload` together, and reports show only the first. */
-function childNodes(driver: ChildDriver): Nodes {
-  const due = new Map<string, boolean>();
-  function* ask(request: Parameters<ChildDriver['keep']>[0]): ReturnType<Nodes['step']> {
-    const seen = yield* driver.keep(request);
-    if ('error' in seen) return seen;
-    const { kit, ...variables } = seen.variables;
-    const status = statusOf(kit ?? {});
-    due.set(request.node, status.due);
-    return { variables, status, sent: seen.sent?.map(({ to, ...parts }) => ({ to, message: parts })) };
-  }
-  return {
-    get pending() {
-      return driver.pending;
-    },
-    create: (node, names) => ask({ node, create: { peers: names.filter((name) => name !== node) } }),
-    step: (node, step) => ask({ node, step: step.type === 'Deliver' ? { ...step, ...typedAs<Fields>(step.message) } : step }),
-    isDue: (node) => due.get(node) === true,
-    content: (parts) => typedAs<Fields>(parts).message ?? typedAs<Fields>(parts).payload,
-    // biome-ignore lint/correctness/useYield: only nodes in this thread must wait for their teardown
-    *close() {
-      driver.close();
-    },
-  };
 }
 
 const oneOf = (...values: readonly unknown[]): FieldRule => [values.join(' or '), (x) => values.includes(x)];

@@ -12,23 +12,38 @@ export interface RaftChange {
   readonly members: readonly string[];
 }
 
-/** With `pause: 2`, the step's second pause lasts until a `Resume`. With `overlaps`, the step starts together with the next one. */
-export type Input = { readonly pause?: number; readonly overlaps?: true } & (
-  | { readonly type: 'Deliver'; readonly from: string; readonly message: unknown }
-  | { readonly type: 'Tick' | 'Wait' | 'Resume' | 'Compact' }
-  | { readonly type: 'Submit'; readonly command: string }
-  | { readonly type: 'Query'; readonly id: string }
-  | { readonly type: 'Transfer'; readonly to: string }
-  | ({ readonly type: 'Reconfigure' } & RaftChange)
-  | { readonly type: 'Restart' }
-);
+/** When an input arrives, and whether its step is left unfinished. */
+interface Timing {
+  /** The milliseconds that pass first, on the node's clock. A `Wait` then takes no further time. */
+  readonly after?: number | undefined;
+  /** With 2, the step's second pause lasts until a `Resume`. */
+  readonly pause?: number;
+  /** Like `pause`, for the places where the language's scheduler may delay a thread. */
+  readonly stall?: number;
+  /** The step starts together with the next one. */
+  readonly overlaps?: true;
+}
+
+export type Input = Timing &
+  (
+    | { readonly type: 'Deliver'; readonly from: string; readonly message: unknown }
+    | { readonly type: 'Tick' | 'Wait' | 'Resume' | 'Compact' }
+    | { readonly type: 'Submit'; readonly command: string }
+    | { readonly type: 'Query'; readonly id: string }
+    | { readonly type: 'Transfer'; readonly to: string }
+    | ({ readonly type: 'Reconfigure' } & RaftChange)
+    | { readonly type: 'Restart' }
+  );
 
 export const HOOKS = ['acknowledges', 'query', 'transfer', 'compact', 'reconfigure'] as const;
 
-/** With `clock`, a single `Tick` lasts until the node does something. */
-export type Feature = (typeof HOOKS)[number] | 'pause' | 'overlap' | 'clock';
+/**
+ * With `clock`, a single `Tick` lasts until the node does something. With `time`, the node takes `after` and reports `next`.
+ * With `hiddenLog`, it shows only its term, its role and its applied commands.
+ */
+const FEATURES = [...HOOKS, 'pause', 'stall', 'overlap', 'clock', 'time', 'hiddenLog'] as const;
 
-const FEATURES: readonly Feature[] = [...HOOKS, 'pause', 'overlap', 'clock'];
+export type Feature = (typeof FEATURES)[number];
 
 /** Acknowledges a command, or answers a read with the last applied command. Otherwise `value` is empty. */
 export interface Answer {
@@ -46,6 +61,12 @@ export interface Status {
   readonly paused: number;
   /** Whether `Wait` would fire a timer. It advances a virtual clock by a few milliseconds, for code that batches its work. */
   readonly due: boolean;
+  /** The milliseconds until the node's next timer, if it has one. */
+  readonly next?: number | undefined;
+  /** The number of places at which the step could have stalled. */
+  readonly stalls?: number | undefined;
+  /** Says how the state machine has received an entry out of order, if the adapter can tell from its index. */
+  readonly misapplied?: string | undefined;
 }
 
 export interface Output {
@@ -68,6 +89,8 @@ export interface Nodes {
   /** Replaces the node of this name with a new one. */
   create(name: string, names: readonly string[]): Waiting<Output | Failure>;
   step(name: string, input: Input): Waiting<Output | Failure>;
+  /** Takes several steps in one round trip. The results may end at the first failure. */
+  stepAll?(steps: readonly { readonly name: string; readonly input: Input }[]): Waiting<readonly (Output | Failure)[]>;
   /** The `due` of the node's last status. */
   isDue(name: string): boolean;
   /** The content of a message, for reports. */
@@ -128,6 +151,11 @@ function natural(name: string, json: Json | undefined): number {
   return isNatural ? json : wrong(name, `a whole number from 0 to ${MAX_NUMBER} (the first entry has index 1)`, json);
 }
 
+function positive(name: string, json: Json | undefined): number | undefined {
+  if (json === undefined || json === null) return undefined;
+  return typeof json === 'number' && Number.isInteger(json) && json > 0 ? json : wrong(name, 'a whole number above 0', json);
+}
+
 /** Go encodes an empty slice as null. */
 function list(name: string, json: Json | undefined): readonly Json[] {
   return json === null ? [] : isList(json) ? json : wrong(name, 'a list', json);
@@ -166,8 +194,11 @@ export function answerOf(id: string, value: unknown): Answer {
 
 /** Decodes the field `kit` of a child's variables. @throws TlaError */
 export function statusOf(json: Json): Status {
-  const { supports, answers, pauses, paused, due, ...rest } = isFields(json) ? json : wrong('kit', 'an object', json);
-  for (const name of Object.keys(rest)) wrong('each field of kit', 'one of supports, answers, pauses, paused, due', name);
+  const { supports, answers, pauses, paused, due, next, stalls, misapplied, ...rest } = isFields(json)
+    ? json
+    : wrong('kit', 'an object', json);
+  for (const name of Object.keys(rest))
+    wrong('each field of kit', 'one of supports, answers, pauses, paused, due, next, stalls, misapplied', name);
   return {
     supports: namesAmong('kit.supports', supports, FEATURES),
     answers: list('kit.answers', answers ?? null).map((one) =>
@@ -176,6 +207,9 @@ export function statusOf(json: Json): Status {
     pauses: natural('kit.pauses', pauses ?? 0),
     paused: natural('kit.paused', paused ?? 0),
     due: due === true,
+    next: positive('kit.next', next),
+    stalls: positive('kit.stalls', stalls || null),
+    misapplied: misapplied ? String(misapplied) : undefined,
   };
 }
 
