@@ -29,6 +29,12 @@ const OUTPUT_LENGTH = 1500;
 /** Longer lines are refused, so that a child without newlines cannot exhaust the memory. */
 const MAX_LINE = 1 << 28;
 
+interface KeepRequest {
+  readonly node: string;
+  readonly create?: Fields;
+  readonly step?: object;
+}
+
 export class ChildDriver implements Driver {
   pending: string | undefined;
   private readonly command: readonly string[];
@@ -59,18 +65,27 @@ export class ChildDriver implements Driver {
   }
 
   /** Creates a system that the child keeps, or takes one step on it. A long run then needs no replays. */
-  *keep(request: { readonly node: string; readonly create?: Fields; readonly step?: object }): Waiting<Observation | Failure> {
+  *keep(request: KeepRequest): Waiting<Observation | Failure> {
+    const [result] = yield* this.keepAll([request]);
+    if (result === undefined) throw new Error('internal: a request has no result');
+    return result;
+  }
+
+  /** Like `keep`, in one round trip. If the child ends, the last result says why. */
+  *keepAll(requests: readonly KeepRequest[]): Waiting<readonly (Observation | Failure)[]> {
     const child = this.child ?? (yield* awaited(this.start()));
     // The empty lists let an older library answer, so that it can be named as the cause.
-    const line = unwrapIntegers(JSON.stringify({ ...request, path: [], next: [] }));
-    const { lines, failure } = yield* awaited(child.exchange([line], this.setting.timeout));
-    if (failure !== undefined) {
-      this.stop();
-      return failure;
-    }
-    const [answer = ''] = lines;
+    const encoded = requests.map((request) => unwrapIntegers(JSON.stringify({ ...request, path: [], next: [] })));
+    const { lines, failure } = yield* awaited(child.exchange(encoded, this.setting.timeout));
     // Only named nodes exchange messages.
-    const { kept } = this.reply(request.node === '' ? answer : wrapIntegers(answer));
+    const results = lines.map((line, i) => this.keptOf(requests[i]?.node === '' ? line : wrapIntegers(line)));
+    if (failure === undefined) return results;
+    this.stop();
+    return [...results, failure];
+  }
+
+  private keptOf(line: string): Observation | Failure {
+    const { kept } = this.reply(line);
     if (kept !== undefined) return observationOf(kept);
     throw new TlaError(
       'config',

@@ -1,3 +1,7 @@
+// The build line sets the language version of this file, so that it also compiles in a module with an older go.mod.
+
+//go:build go1.22
+
 // Package lockstep connects Go code to Lockstep, which compares the code with a TLA+ specification.
 // Serve answers the requests of `lockstep conform`, and Replay runs an exported paths file in a test.
 package lockstep

@@ -47,6 +47,8 @@ type Raft[N any] struct {
 	Reconfigure func(node N, change Reconfiguration)
 	// CallTimeout is the virtual time after which a call fails. The default is one second.
 	CallTimeout time.Duration
+	// HiddenLog means that Read cannot see Log and CommitIndex. It must then return Applied, and the rules about logs are not checked.
+	HiddenLog bool
 }
 
 // RaftState is the state that the kit checks.
@@ -123,9 +125,9 @@ func (r Raft[N]) serve() error {
 }
 
 func (r Raft[N]) supports() []string {
-	features := []string{"clock", "overlap"}
+	features := []string{"clock", "overlap", "time"}
 	for name, isSet := range map[string]bool{"acknowledges": r.Acknowledges, "query": r.Query != nil, "transfer": r.Transfer != nil,
-		"compact": r.Compact != nil, "reconfigure": r.Reconfigure != nil} {
+		"compact": r.Compact != nil, "reconfigure": r.Reconfigure != nil, "hiddenLog": r.HiddenLog} {
 		if isSet {
 			features = append(features, name)
 		}

@@ -24,6 +24,7 @@ type raftStep struct {
 	Message                     Message
 	Payload                     routing
 	Pause                       int
+	After                       *int // milliseconds
 	Overlaps                    bool
 	Reconfiguration
 }
@@ -43,6 +44,7 @@ type raftNode[N any] struct {
 	deferred []raftStep // deliveries that overlap with the next step
 	state    *RaftState // nil while a pause is held
 	isDue    bool
+	next     int // milliseconds until the next timer, or 0
 	failure  string
 }
 
@@ -90,11 +92,17 @@ func (n *raftNode[N]) step(step raftStep, out *World) {
 				n.begin(delivery)
 			}
 			n.deferred = nil
+			if step.After != nil {
+				time.Sleep(time.Duration(*step.After) * time.Millisecond)
+				bubbles.wait()
+			}
 			switch step.Type {
 			case "Tick":
 				n.tick()
 			case "Wait":
-				time.Sleep(waitTime)
+				if step.After == nil {
+					time.Sleep(waitTime)
+				}
 			default:
 				n.begin(step)
 			}
@@ -149,6 +157,10 @@ func (n *raftNode[N]) inBubble(out *World, job func()) {
 		n.state, n.now = n.read(), time.Now()
 		delay, exists := nextTimer()
 		n.isDue = exists && delay <= waitTime
+		n.next = 0
+		if exists && delay <= time.Hour {
+			n.next = int((delay + time.Millisecond - 1) / time.Millisecond)
+		}
 	}
 	<-n.done
 	if n.failure != "" {
@@ -213,16 +225,18 @@ func (n *raftNode[N]) await(limit time.Duration, failure string, f func()) {
 
 func (n *raftNode[N]) variables() any {
 	type kit struct {
-		Supports []string       `json:"supports"`
-		Answers  []clientAnswer `json:"answers,omitzero"`
-		Pauses   int            `json:"pauses,omitzero"`
-		Paused   int            `json:"paused,omitzero"`
-		Due      bool           `json:"due,omitzero"`
+		Supports   []string       `json:"supports"`
+		Answers    []clientAnswer `json:"answers,omitzero"`
+		Pauses     int            `json:"pauses,omitzero"`
+		Paused     int            `json:"paused,omitzero"`
+		Due        bool           `json:"due,omitzero"`
+		Next       int            `json:"next,omitzero"`
+		Misapplied string         `json:"misapplied,omitzero"`
 	}
 	return struct {
 		*RaftState
 		Kit kit `json:"kit"`
-	}{n.state, kit{n.features, n.world.answers, n.world.pauses, len(n.world.held), n.isDue}}
+	}{n.state, kit{n.features, n.world.answers, n.world.pauses, len(n.world.held), n.isDue, n.next, n.world.misapplied}}
 }
 
 func nextTimer() (delay time.Duration, exists bool) {

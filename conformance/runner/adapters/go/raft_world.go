@@ -3,6 +3,7 @@
 package lockstep
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -32,6 +33,8 @@ type RaftWorld struct {
 	pauses   int // the number of pauses in this step
 	holdAt   int // the number of the pause to hold
 	held     []chan struct{}
+
+	misapplied string
 }
 
 // Message is what a node gave to Send or Call.
@@ -88,6 +91,11 @@ func (w *RaftWorld) Send(to, method string, body any) {
 
 // Call sends the arguments as JSON, and blocks until it can decode the reply or the call times out. reply is a pointer, or nil.
 func (w *RaftWorld) Call(to, method string, args, reply any) error {
+	return w.CallWithin(w.callTimeout, to, method, args, reply)
+}
+
+// CallWithin is like Call, with its own timeout.
+func (w *RaftWorld) CallWithin(timeout time.Duration, to, method string, args, reply any) error {
 	replies := make(chan Message, 1)
 	w.mutex.Lock()
 	w.lastCall++
@@ -104,9 +112,17 @@ func (w *RaftWorld) Call(to, method string, args, reply any) error {
 			message.Decode(reply)
 		}
 		return nil
-	case <-time.After(w.callTimeout):
+	case <-time.After(timeout):
 		return ErrTimeout
 	}
+}
+
+// Misapplied reports that the state machine has received an entry out of order, as in "got index 7 after index 5".
+// The kit shows the first such text as a violation of AppliesInOrder.
+func (w *RaftWorld) Misapplied(text string) {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	w.misapplied = cmp.Or(w.misapplied, text, "got an entry out of order")
 }
 
 // Pause marks a place where real I/O would take time. It usually returns at once,

@@ -102,7 +102,7 @@ it('the optional functions get their arguments', () => {
   const change = { type: 'Reconfigure', change: 'add', member: 'n2', members: ['n1', 'n2'] };
   const replies = probe({ type: 'Query', id: 'r1' }, { type: 'Transfer', to: 'n2' }, { type: 'Compact' }, change);
   expect(replies[0]?.variables?.kit).toEqual({
-    supports: ['clock', 'compact', 'overlap', 'query', 'reconfigure', 'transfer'],
+    supports: ['clock', 'compact', 'overlap', 'query', 'reconfigure', 'time', 'transfer'],
     answers: [{ id: 'r1', value: 'c1' }],
   });
   expect(told(replies)).toEqual(['n2', 'compact', '{add n2 [n1 n2]}']);
