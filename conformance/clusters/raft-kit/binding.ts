@@ -38,6 +38,8 @@ export interface RaftOptions {
   readonly schedules?: readonly string[] | undefined;
   /** The number of seconds after which a step counts as stuck. The default is 10. */
   readonly timeout?: number | undefined;
+  /** Set by `lockstep lab`, which writes the binding itself. Reports then suggest this command with options, and no edits of the binding. */
+  readonly commandLine?: string | undefined;
 }
 
 /** The options, with their defaults filled in. */
@@ -51,6 +53,7 @@ export interface Kit {
   readonly schedules: readonly Schedule[];
   readonly isChild: boolean;
   readonly command?: readonly string[];
+  readonly commandLine?: string | undefined;
   start(root: string): Nodes;
 }
 
@@ -90,6 +93,7 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
     schedules: (options.schedules ?? []).map(parseSchedule),
     isChild,
     ...(isChild && { command: options.command }),
+    commandLine: options.commandLine,
     start: (root) =>
       isChild
         ? childNodes(new ChildDriver(options.command, { constants: { peers: [] }, actions: [], root, timeout }))
@@ -129,6 +133,7 @@ const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   runs: ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0],
   schedules: STRINGS,
   timeout: TIMEOUT,
+  commandLine: ['a string', (x) => typeof x === 'string'],
 };
 const OF_COMMAND = { ...COMMON, kit: oneOf('raft'), command: COMMAND };
 const FUNCTIONS = ['create', 'deliver', 'submit', 'read', 'tick', 'restart', 'teardown', 'query', 'transfer', 'compact', 'reconfigure'];

@@ -41,7 +41,12 @@ export function findingOf(rule: RaftRule, { run, isRepeatable }: Found, explorer
   return { rule, statement, source: place, schedule: scheduleText(scheduleOf(run, rule)), isRepeatable, explorer };
 }
 
-export function findingText({ rule, statement, schedule, isRepeatable, explorer }: RaftFinding, run: Cluster, isChild: boolean): string {
+export function findingText(
+  { rule, statement, schedule, isRepeatable, explorer }: RaftFinding,
+  run: Cluster,
+  isChild: boolean,
+  commandLine?: string,
+): string {
   const { names, nodes } = run.setup;
   const events = eventsUpTo(run, rule);
   const healing = isLiveness(rule) ? run.events.slice(events.length) : [];
@@ -74,10 +79,15 @@ export function findingText({ rule, statement, schedule, isRepeatable, explorer 
     ...(isRepeatable
       ? []
       : ['These steps did not break the rule every time. The code may use a real clock, threads or unseeded random numbers.']),
-    isChild ? 'To repeat it in every run, add to the binding:' : 'To repeat it in a test:',
-    isChild ? `  "schedules": ["${schedule}"]` : `  await expectLockstep(binding, { schedule: '${schedule}' });`,
+    repeatText(schedule, isChild, commandLine),
     ...(explorer === undefined ? [] : [`See it: ${explorer}`]),
   ].join('\n');
+}
+
+function repeatText(schedule: string, isChild: boolean, commandLine: string | undefined): string {
+  if (commandLine !== undefined) return `To repeat it:\n  ${commandLine} --schedule "${schedule}"`;
+  if (isChild) return `To repeat it in every run, add to the binding:\n  "schedules": ["${schedule}"]`;
+  return `To repeat it in a test:\n  await expectLockstep(binding, { schedule: '${schedule}' });`;
 }
 
 function rowOf(name: string, view: View): readonly string[] {

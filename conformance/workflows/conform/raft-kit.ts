@@ -62,14 +62,14 @@ export async function runKit(
   const texts = reports.map(({ finding, run }) => {
     const twin = findings.find(({ schedule }) => schedule === finding.schedule) ?? finding;
     return twin === finding
-      ? findingText(finding, run, kit.isChild)
+      ? findingText(finding, run, kit.isChild, kit.commandLine)
       : `${finding.rule} is violated by the same steps as ${twin.rule}.\n${finding.statement}`;
   });
   const [first] = findings;
   const message = first === undefined ? gap : `the code violates ${findings.map(({ rule }) => rule).join(', ')}`;
   const limits = limitsOf(search, nodes);
   const advice = findings.some(({ rule }) => isStepRule(rule))
-    ? ["If a difference is harmless in your design, add its name to the binding's `accept`."]
+    ? [`If a difference is harmless in your design, add its name to ${kit.commandLine ? '--accept' : "the binding's `accept`"}.`]
     : [];
   const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
   const ofOverlaps = overlapWarnings(search, kit.isChild, cwd);
