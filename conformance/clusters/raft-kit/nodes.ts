@@ -41,7 +41,19 @@ export const HOOKS = ['acknowledges', 'query', 'transfer', 'compact', 'reconfigu
  * With `clock`, a single `Tick` lasts until the node does something. With `time`, the node takes `after` and reports `next`.
  * With `hiddenLog`, it shows only its term, its role and its applied commands.
  */
-const FEATURES = [...HOOKS, 'pause', 'stall', 'overlap', 'clock', 'time', 'hiddenLog'] as const;
+const FEATURES = [
+  'acknowledges',
+  'query',
+  'transfer',
+  'compact',
+  'reconfigure',
+  'pause',
+  'stall',
+  'overlap',
+  'clock',
+  'time',
+  'hiddenLog',
+] as const;
 
 export type Feature = (typeof FEATURES)[number];
 
