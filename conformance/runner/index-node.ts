@@ -12,7 +12,7 @@ export {
   TIMEOUT,
 } from './adapters/binding.ts';
 export { checkLive, type LiveCheck, type LiveResult } from './adapters/check.ts';
-export { ChildDriver } from './adapters/child.ts';
+export { ChildDriver, transportError, wrapIntegers } from './adapters/child.ts';
 export { Clock } from './adapters/clock.ts';
 export { Tracker, Work } from './adapters/deferred.ts';
 export { importBindings } from './loader/import-bindings.ts';

@@ -2,39 +2,72 @@
 import { type Failure, type Fields, typedAs } from '../../runner/index.ts';
 import type { ChildDriver } from '../../runner/index-node.ts';
 import { type Input, type Nodes, type Output, statusOf } from './nodes.ts';
+import { PackedProtocol } from './packed.ts';
 
+type Protocol = Required<Pick<Nodes, 'create' | 'stepAll' | 'content'>>;
 type Request = Parameters<ChildDriver['keep']>[0];
 
 function requestOf(node: string, step: Input): Request {
   return { node, step: step.type === 'Deliver' ? { ...step, ...typedAs<Fields>(step.message) } : step };
 }
 
-/** The network carries a child's `message` and `payload` together, and reports show only the first. */
-export function childNodes(driver: ChildDriver): Nodes {
-  const due = new Map<string, boolean>();
-  function* ask(request: Request): ReturnType<Nodes['step']> {
-    return outputOf(request.node, yield* driver.keep(request));
-  }
+/** The protocol of docs/raft-kit-languages.md. The network carries `message` and `payload` together, and reports show only the first. */
+function jsonProtocol(driver: ChildDriver): Protocol {
+  const states = new Map<string, { readonly text: string; readonly variables: Fields }>();
   function outputOf(node: string, seen: Pick<Output, 'variables' | 'sent'> | Failure): Output | Failure {
     if ('error' in seen) return seen;
     const { kit, ...variables } = seen.variables;
-    const status = statusOf(kit ?? {});
-    due.set(node, status.due);
-    return { variables, status, sent: seen.sent?.map(({ to, ...parts }) => ({ to, message: parts })) };
+    const text = JSON.stringify(variables);
+    const old = states.get(node);
+    // The kit does no work for an object that it has seen.
+    const state = old?.text === text ? old : { text, variables };
+    states.set(node, state);
+    return {
+      variables: state.variables,
+      status: statusOf(kit ?? {}),
+      sent: seen.sent?.map(({ to, ...parts }) => ({ to, message: parts })),
+    };
+  }
+  return {
+    *create(node, names) {
+      states.delete(node);
+      return outputOf(node, yield* driver.keep({ node, create: { peers: names.filter((name) => name !== node) } }));
+    },
+    *stepAll(steps) {
+      const results = yield* driver.keepAll(steps.map(({ name, input }) => requestOf(name, input)));
+      return results.map((seen, i) => outputOf(steps[i]?.name ?? '', seen));
+    },
+    content: (parts) => typedAs<Fields>(parts).message ?? typedAs<Fields>(parts).payload,
+  };
+}
+
+export function childNodes(driver: ChildDriver): Nodes {
+  const due = new Map<string, boolean>();
+  let protocol = jsonProtocol(driver);
+  function noted(name: string | undefined, result: Output | Failure | undefined): Output | Failure {
+    if (name === undefined || result === undefined) throw new Error('internal: the results do not match the steps');
+    if (!('error' in result)) due.set(name, result.status.due);
+    return result;
   }
   return {
     get pending() {
       return driver.pending;
     },
-    create: (node, names) => ask({ node, create: { peers: names.filter((name) => name !== node) } }),
-    step: (node, step) => ask(requestOf(node, step)),
-    *stepAll(steps) {
-      if (steps.length === 0) return [];
-      const results = yield* driver.keepAll(steps.map(({ name, input }) => requestOf(name, input)));
-      return results.map((seen, i) => outputOf(steps[i]?.name ?? '', seen));
+    *create(name, names) {
+      const version = yield* driver.packedVersion();
+      if (version !== undefined && !(protocol instanceof PackedProtocol)) protocol = new PackedProtocol(driver, version);
+      return noted(name, yield* protocol.create(name, names));
     },
-    isDue: (node) => due.get(node) === true,
-    content: (parts) => typedAs<Fields>(parts).message ?? typedAs<Fields>(parts).payload,
+    *step(name, input) {
+      const results = yield* protocol.stepAll([{ name, input }]);
+      return noted(name, results[0]);
+    },
+    *stepAll(steps) {
+      const results = steps.length === 0 ? [] : yield* protocol.stepAll(steps);
+      return results.map((result, i) => noted(steps[i]?.name, result));
+    },
+    isDue: (name) => due.get(name) === true,
+    content: (message) => protocol.content(message),
     // biome-ignore lint/correctness/useYield: only nodes in this thread must wait for their teardown
     *close() {
       driver.close();

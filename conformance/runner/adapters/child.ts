@@ -29,6 +29,12 @@ const OUTPUT_LENGTH = 1500;
 /** Longer lines are refused, so that a child without newlines cannot exhaust the memory. */
 const MAX_LINE = 1 << 28;
 
+/** If some replies are missing, `failure` says why. */
+interface Replies {
+  readonly lines: readonly string[];
+  readonly failure?: Failure;
+}
+
 interface KeepRequest {
   readonly node: string;
   readonly create?: Fields;
@@ -43,6 +49,7 @@ export class ChildDriver implements Driver {
   private isClosed = false;
   /** True if the adapter has announced that it can keep a system for the replay of a trace. */
   private keeps = false;
+  private packed: Json | undefined;
   /** The JSON of each action. Paths repeat the same actions, and encoding them took a quarter of the time. */
   private readonly texts: WeakMap<Action, string> = new WeakMap();
 
@@ -73,19 +80,32 @@ export class ChildDriver implements Driver {
 
   /** Like `keep`, in one round trip. If the child ends, the last result says why. */
   *keepAll(requests: readonly KeepRequest[]): Waiting<readonly (Observation | Failure)[]> {
-    const child = this.child ?? (yield* awaited(this.start()));
     // The empty lists let an older library answer, so that it can be named as the cause.
     const encoded = requests.map((request) => unwrapIntegers(JSON.stringify({ ...request, path: [], next: [] })));
-    const { lines, failure } = yield* awaited(child.exchange(encoded, this.setting.timeout));
+    const { lines, failure } = yield* this.exchange(encoded);
     // Only named nodes exchange messages.
     const results = lines.map((line, i) => this.keptOf(requests[i]?.node === '' ? line : wrapIntegers(line)));
-    if (failure === undefined) return results;
-    this.stop();
-    return [...results, failure];
+    return failure === undefined ? results : [...results, failure];
+  }
+
+  /** The version of the Raft kit's packed protocol, if the adapter has announced one. */
+  *packedVersion(): Waiting<Json | undefined> {
+    if (this.child === undefined) yield* awaited(this.start());
+    return this.packed;
+  }
+
+  /** Sends lines, and returns the reply to each. After a failure, the next call starts a new child. */
+  *exchange(requests: readonly string[]): Waiting<Replies> {
+    const child = this.child ?? (yield* awaited(this.start()));
+    yield child.send(requests, this.setting.timeout);
+    const replies = child.collect();
+    if (replies.failure !== undefined) this.stop();
+    return replies;
   }
 
   private keptOf(line: string): Observation | Failure {
     const { kept } = this.reply(line);
+    if (isFields(kept) && typeof kept.bindingError === 'string') throw transportError(kept.bindingError);
     if (kept !== undefined) return observationOf(kept);
     throw new TlaError(
       'config',
@@ -147,8 +167,9 @@ export class ChildDriver implements Driver {
     const child = new Child(this.command, root);
     this.child = child;
     const { lines, failure } = await child.exchange([JSON.stringify({ lockstep: VERSION, constants })], START_SECONDS);
-    const { lockstep, error, keeps }: Fields = failure === undefined ? this.parse(lines[0] ?? '') : { error: failure.error };
+    const { lockstep, error, keeps, packed }: Fields = failure === undefined ? this.parse(lines[0] ?? '') : { error: failure.error };
     this.keeps = keeps === true;
+    this.packed = packed;
     if (lockstep === VERSION && (error ?? null) === null) return child;
     const why = error ?? `it speaks version ${JSON.stringify(lockstep)} of the protocol, and this Lockstep speaks version ${VERSION}`;
     throw new TlaError('config', `The adapter \`${this.name}\` does not start: ${String(why)}`);
@@ -168,8 +189,13 @@ export class ChildDriver implements Driver {
   }
 }
 
+/** For a message or a stored value that an adapter's library could not carry. */
+export function transportError(cause: string): TlaError {
+  return new TlaError('config', `The Raft kit's transport or disk has failed, so the Raft was not judged: ${cause}`);
+}
+
 /** `JSON.parse` would round a 64-bit integer in a message, so its digits are kept in a string until the message is delivered. */
-function wrapIntegers(json: string): string {
+export function wrapIntegers(json: string): string {
   if (!/[\s:,[-]\d{16}/.test(json)) return json;
   const stringsAndNumbers = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
   return json.replace(stringsAndNumbers, (token) => (/^-?\d{16,}$/.test(token) ? `{"#integer":"${token}"}` : token));
@@ -185,6 +211,8 @@ const SLOW = 'the adapter did not answer';
 class Child {
   private readonly process: ChildProcessWithoutNullStreams;
   private lines: string[] = [];
+  private expected = 0;
+  private limit: { readonly seconds: number; readonly timer: NodeJS.Timeout } | undefined;
   private rest = '';
   private head = '';
   private tail = '';
@@ -193,8 +221,10 @@ class Child {
   private wake: () => void = () => {};
 
   constructor([program = '', ...args]: readonly string[], cwd: string) {
+    // The Raft adapter for Go rebuilds itself with the command's flags.
+    const env = { ...process.env, LOCKSTEP_ADAPTER_COMMAND: JSON.stringify([program, ...args]) };
     // Its own process group lets `kill` reach the program that `go run` or `cargo run` starts.
-    this.process = spawn(program, args, { cwd, detached: process.platform !== 'win32' });
+    this.process = spawn(program, args, { cwd, env, detached: process.platform !== 'win32' });
     this.process.stdout.setEncoding('utf8').on('data', (text: string) => this.receive(text));
     this.process.stderr.setEncoding('utf8').on('data', (text: string) => this.log(text));
     // A broken pipe is reported as the exit that caused it.
@@ -208,31 +238,53 @@ class Child {
   }
 
   /** Sends all requests at once, and collects the replies. @param seconds the time limit for each reply */
-  async exchange(requests: readonly string[], seconds: number): Promise<{ readonly lines: readonly string[]; readonly failure?: Failure }> {
+  async exchange(requests: readonly string[], seconds: number): Promise<Replies> {
+    await this.send(requests, seconds);
+    return this.collect();
+  }
+
+  /** Resolves when `collect` can be called. */
+  send(requests: readonly string[], seconds: number): Promise<void> {
     this.head = '';
     this.tail = '';
+    this.expected = requests.length;
     this.process.stdin.write(`${requests.join('\n')}\n`);
-    const timer = setTimeout(() => this.end(`${SLOW} within ${seconds} s`), seconds * 1000);
-    while (this.lines.length < requests.length && this.ending === undefined) {
-      await new Promise<void>((resolve) => {
-        this.wake = resolve;
-      });
-      timer.refresh();
-    }
-    clearTimeout(timer);
-    const { lines } = this;
+    this.limitTo(seconds);
+    return new Promise<void>((resolve) => {
+      this.wake = resolve;
+      if (this.lines.length >= this.expected || this.ending !== undefined) resolve();
+    });
+  }
+
+  collect(): Replies {
+    const { lines, expected } = this;
     this.lines = [];
-    if (lines.length > requests.length) throw new TlaError('config', 'The adapter wrote more than one reply to a request');
-    if (lines.length === requests.length) return { lines };
+    this.expected = 0;
+    if (lines.length > expected) throw new TlaError('config', 'The adapter wrote more than one reply to a request');
+    if (lines.length === expected) return { lines };
     // The cut may have split a surrogate pair.
     const output = `${this.head}${this.tail.length < OUTPUT_LENGTH ? '' : '\n...\n'}${this.tail}`.replace(/\p{Surrogate}/gu, '').trim();
     return { lines, failure: { error: `${this.ending}${output === '' ? '' : `\n${output}`}` } };
   }
 
   kill(): void {
+    clearTimeout(this.limit?.timer);
     const { pid, exitCode, signalCode } = this.process;
     if (pid !== undefined && exitCode === null && signalCode === null) process.kill(process.platform === 'win32' ? pid : -pid, 'SIGKILL');
     for (const stream of [this.process.stdin, this.process.stdout, this.process.stderr]) stream.destroy();
+  }
+
+  /** Reuses the timer, because the Raft kit makes many thousands of round trips in a second. */
+  private limitTo(seconds: number): void {
+    if (this.limit?.seconds === seconds) {
+      this.limit.timer.refresh();
+      return;
+    }
+    clearTimeout(this.limit?.timer);
+    const expire = (): void => {
+      if (this.lines.length < this.expected) this.end(`${SLOW} within ${seconds} s`);
+    };
+    this.limit = { seconds, timer: setTimeout(expire, seconds * 1000).unref() };
   }
 
   private receive(text: string): void {
@@ -245,7 +297,8 @@ class Child {
       else if (line !== '') this.log(`${line}\n`);
     }
     if (this.rest.length > MAX_LINE) this.end(`the adapter wrote a line of more than ${MAX_LINE} characters`);
-    else if (this.lines.length > before) this.wake();
+    else if (this.lines.length >= this.expected) this.wake();
+    else if (this.lines.length > before) this.limit?.timer.refresh();
   }
 
   private log(text: string): void {

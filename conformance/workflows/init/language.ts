@@ -26,7 +26,15 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
   go: {
     name: 'Go',
     paths: ['lockstep/lockstep.go', 'lockstep/key.go'],
-    raftPaths: ['lockstep/raft.go', 'lockstep/raft_node.go', 'lockstep/raft_runtime.go', 'lockstep/raft_world.go'],
+    raftPaths: [
+      'lockstep/raft.go',
+      'lockstep/raft_flags.go',
+      'lockstep/raft_node.go',
+      'lockstep/raft_runtime.go',
+      'lockstep/raft_stall.go',
+      'lockstep/raft_wire.go',
+      'lockstep/raft_world.go',
+    ],
     command: ['go', 'run', './adapter'],
     source: 'system.go',
     steps: (project) => {

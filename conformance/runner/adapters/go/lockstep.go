@@ -110,13 +110,13 @@ type session[C, S, A any] struct {
 // hasPending is set once a goroutine has outlived the wait for it. Waiting again in every replay would take too long.
 var hasPending atomic.Bool
 
-// hasBubbles is set by the Raft adapter, whose goroutines outlive their steps by design.
+// hasBubbles is set by the Raft adapter, whose own calls are left out of call stacks.
 var hasBubbles bool
 
 // settle waits briefly until the number of goroutines is back at its earlier value.
 func settle(before int) {
 	const yields, sleeps = 1000, 100
-	for turn := 0; !hasBubbles && !hasPending.Load() && runtime.NumGoroutine() > before; turn++ {
+	for turn := 0; !hasPending.Load() && runtime.NumGoroutine() > before; turn++ {
 		switch {
 		case turn < yields:
 			runtime.Gosched()

@@ -3,6 +3,7 @@
 package lockstep
 
 import (
+	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
@@ -28,7 +29,7 @@ type Raft[N any] struct {
 	Deliver func(node N, message Message) any
 	// Submit gives the node a command. The result matters only with Acknowledges.
 	Submit func(node N, command string) bool
-	// Read runs while all other goroutines are blocked, so it needs no lock. It is not called while a pause is held.
+	// Read runs while all other goroutines are blocked, so it needs no lock. It is not called while a pause or a stall is held.
 	Read func(node N) RaftState
 
 	// The other fields are optional.
@@ -79,8 +80,6 @@ type Reconfiguration struct {
 	Members        []string
 }
 
-type raftConstants struct{ Peers []string }
-
 // Serve answers requests on stdin until stdin ends. Call it from main, and start the program with `go run`.
 // The program is started several times, so main should do nothing else.
 func (r Raft[N]) Serve() {
@@ -109,23 +108,14 @@ func (r Raft[N]) serve() error {
 	r.CallTimeout = cmp.Or(r.CallTimeout, time.Second)
 	replies := os.Stdout
 	os.Stdout = os.Stderr
-	isUsed := false
-	return Adapter[raftConstants, *raftNode[N], raftStep]{
-		Create: func(constants raftConstants, world *World) *raftNode[N] {
-			// The kit runs one cluster at a time, and creates its nodes in order.
-			if isUsed && !slices.ContainsFunc(constants.Peers, func(peer string) bool { return peer < world.Node }) {
-				renewProcess(map[string]any{"node": world.Node, "create": constants})
-			}
-			isUsed = true
-			return newRaftNode(r, constants.Peers, world)
-		},
-		Act:  (*raftNode[N]).step,
-		Read: (*raftNode[N]).variables,
-	}.serve(io.MultiReader(strings.NewReader(os.Getenv(requestVariable)), os.Stdin), replies)
+	bubbles.onStall = stalls.reach
+	requests := io.MultiReader(strings.NewReader(os.Getenv(requestVariable)), os.Stdin)
+	server := raftServer[N]{raft: r, in: bufio.NewReader(requests), out: bufio.NewWriterSize(replies, 1<<16), nodes: map[string]*raftNode[N]{}}
+	return server.run()
 }
 
 func (r Raft[N]) supports() []string {
-	features := []string{"clock", "overlap", "time"}
+	features := []string{"clock", "overlap", "stall", "time"}
 	for name, isSet := range map[string]bool{"acknowledges": r.Acknowledges, "query": r.Query != nil, "transfer": r.Transfer != nil,
 		"compact": r.Compact != nil, "reconfigure": r.Reconfigure != nil, "hiddenLog": r.HiddenLog} {
 		if isSet {
@@ -142,12 +132,12 @@ const (
 )
 
 // renewProcess replaces a large process with a new one, which answers the request. Go has no other way to free frozen goroutines.
-func renewProcess(request any) {
+func renewProcess(request string) {
 	memory := []metrics.Sample{{Name: "/memory/classes/total:bytes"}}
 	if metrics.Read(memory); memory[0].Value.Uint64() < maxMemory {
 		return
 	}
-	if program, err := os.Executable(); err == nil && os.Setenv(requestVariable, string(encode(request))) == nil {
+	if program, err := os.Executable(); err == nil && os.Setenv(requestVariable, request) == nil {
 		_ = syscall.Exec(program, os.Args, os.Environ())
 	}
 	// Windows cannot replace a process, so only the garbage is freed there.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
-	"reflect"
 	"slices"
 	"time"
 )
@@ -20,54 +19,61 @@ const (
 )
 
 type raftStep struct {
-	Type, From, Command, ID, To string
-	Message                     Message
-	Payload                     routing
-	Pause                       int
-	After                       *int // milliseconds
-	Overlaps                    bool
-	Reconfiguration
+	kind         string
+	after        int // milliseconds, or -1
+	pause, stall int
+	overlaps     bool
+	argument     string // a command, the name of a query, or the target of a transfer
+	packet       *packet
+	change       *Reconfiguration
 }
 
 // raftNode takes the kit's steps on one node. Each life of the node, from a start to a crash, has its own bubble.
 type raftNode[N any] struct {
 	Raft[N]
-	peers, features []string
-	node            N
-	world           *RaftWorld
-	seed            uint64
-	now             time.Time
+	name  string
+	peers []string
+	node  N
+	world *RaftWorld
+	seed  uint64
+	now   time.Time
 	// These channels belong to no bubble, so the node's clock stands still while its bubble waits for work.
 	work chan func()
 	done chan struct{}
 
-	deferred []raftStep // deliveries that overlap with the next step
-	state    *RaftState // nil while a pause is held
+	deferred []*raftStep // deliveries that overlap with the next step
+	state    *RaftState  // nil while a pause is held
+	latest   *RaftState  // the last result of Read
+	reported *RaftState  // the state that the kit has
 	isDue    bool
 	next     int // milliseconds until the next timer, or 0
 	failure  string
 }
 
-func newRaftNode[N any](r Raft[N], peers []string, out *World) *raftNode[N] {
-	n := &raftNode[N]{Raft: r, peers: peers, features: r.supports(), seed: uint64(crc32.ChecksumIEEE([]byte(out.Node)))}
+func newRaftNode[N any](r Raft[N], name string, peers []string) *raftNode[N] {
+	n := &raftNode[N]{Raft: r, name: name, peers: peers, latest: &RaftState{}, seed: uint64(crc32.ChecksumIEEE([]byte(name)))}
 	// The clocks differ, because many nodes seed their random numbers with the time.
 	n.now = time.Date(2000, 1, 1, 0, 0, 0, int(n.seed%1e9), time.UTC)
-	n.start(0, map[string]json.RawMessage{}, out)
+	stalls.startStep(0)
+	n.start(0, map[string]json.RawMessage{})
 	return n
 }
 
 // start abandons the old bubble, which never runs again.
-func (n *raftNode[N]) start(life int, durable map[string]json.RawMessage, out *World) {
-	n.world = &RaftWorld{Node: out.Node, Peers: slices.Clone(n.peers), life: life, callTimeout: n.CallTimeout, calls: map[routing]chan Message{}}
+func (n *raftNode[N]) start(life int, durable map[string]json.RawMessage) {
+	n.world = &RaftWorld{Node: n.name, Peers: slices.Clone(n.peers), life: life, receivers: append([]string{n.name}, n.peers...),
+		callTimeout: n.CallTimeout, calls: map[callID]chan *packet{}}
 	n.world.Disk = &Disk{pause: n.world.Pause, current: maps.Clone(durable), durable: durable}
 	n.work, n.done, n.deferred, n.failure = make(chan func()), make(chan struct{}), nil, ""
 	go bubbles.run(func() {
 		for job := range n.work {
 			job()
+			bubbles.wait()
+			n.observe()
 			n.done <- struct{}{}
 		}
 	})
-	n.inBubble(out, func() {
+	n.inBubble(func() {
 		time.Sleep(time.Until(n.now) + time.Millisecond)
 		n.await(minTickTime, "Create or Restart does not return", func() {
 			if life > 0 && n.Restart != nil {
@@ -79,95 +85,95 @@ func (n *raftNode[N]) start(life int, durable map[string]json.RawMessage, out *W
 	})
 }
 
-func (n *raftNode[N]) step(step raftStep, out *World) {
-	n.world.pauses, n.world.holdAt, n.world.answers = 0, step.Pause, nil
+func (n *raftNode[N]) step(step *raftStep) {
+	n.world.pauses, n.world.holdAt, n.world.answers = 0, step.pause, nil
+	stalls.startStep(step.stall)
 	switch {
-	case step.Type == "Restart":
-		n.start(n.world.life+1, n.world.Disk.durable, out)
-	case step.Overlaps:
+	case step.kind == "Restart":
+		n.start(n.world.life+1, n.world.Disk.durable)
+	case step.overlaps:
 		n.deferred = append(n.deferred, step)
 	default:
-		n.inBubble(out, func() {
-			for _, delivery := range n.deferred {
-				n.begin(delivery)
-			}
-			n.deferred = nil
-			if step.After != nil {
-				time.Sleep(time.Duration(*step.After) * time.Millisecond)
-				bubbles.wait()
-			}
-			switch step.Type {
-			case "Tick":
-				n.tick()
-			case "Wait":
-				if step.After == nil {
-					time.Sleep(waitTime)
-				}
-			default:
-				n.begin(step)
-			}
-		})
+		stalls.world = n.world
+		n.inBubble(func() { n.perform(step) })
+		stalls.world = nil
+	}
+}
+
+func (n *raftNode[N]) perform(step *raftStep) {
+	for _, delivery := range n.deferred {
+		n.begin(delivery)
+	}
+	n.deferred = nil
+	if step.after > 0 {
+		time.Sleep(time.Duration(step.after) * time.Millisecond)
+		bubbles.wait()
+	}
+	switch {
+	case step.kind == "Tick":
+		n.tick()
+	case step.kind != "Wait":
+		n.begin(step)
+	case step.after < 0:
+		time.Sleep(waitTime)
 	}
 }
 
 // begin makes one goroutine ready, so that overlapping steps start in their order.
-func (n *raftNode[N]) begin(step raftStep) {
+func (n *raftNode[N]) begin(step *raftStep) {
 	switch {
-	case step.Type == "Resume":
+	case step.kind == "Resume":
 		n.world.resume()
-	case step.Payload.IsReply:
-		n.world.receiveReply(step.Message, step.Payload)
+	case step.packet != nil && step.packet.isReply:
+		n.world.receiveReply(step.packet)
 	default:
 		go n.handle(step)
 	}
 }
 
-func (n *raftNode[N]) handle(step raftStep) {
-	switch step.Type {
+func (n *raftNode[N]) handle(step *raftStep) {
+	// A stall at the handler's first lock would only delay the input, which the search does anyway.
+	bubbles.skipStall()
+	switch step.kind {
 	case "Deliver":
-		step.Message.From = step.From
-		if result := n.Deliver(n.node, step.Message); step.Payload.Call != 0 {
-			n.world.sendReply(step.Message, step.Payload, result)
+		message := step.packet.message
+		message.Body = slices.Clone(message.Body) // the packet may be delivered again
+		if result := n.Deliver(n.node, message); step.packet.call != (callID{}) {
+			n.world.sendReply(step.packet, result)
 		}
 	case "Submit":
-		if n.Submit(n.node, step.Command) && n.Acknowledges {
-			n.world.answer(step.Command, nil)
+		if n.Submit(n.node, step.argument) && n.Acknowledges {
+			n.world.answer(step.argument, nil)
 		}
 	case "Query":
 		if value, ok := n.Query(n.node); ok {
-			n.world.answer(step.ID, &value)
+			n.world.answer(step.argument, &value)
 		}
 	case "Transfer":
-		n.Transfer(n.node, step.To)
+		n.Transfer(n.node, step.argument)
 	case "Compact":
 		n.Compact(n.node)
 	case "Reconfigure":
-		n.Reconfigure(n.node, step.Reconfiguration)
+		n.Reconfigure(n.node, *step.change)
 	default:
-		panic(usageError("this library does not know the step " + step.Type))
+		failBinding("this library does not know the step %s", step.kind)
 	}
 }
 
 // inBubble runs a job, waits until the node is idle, and reads it.
-func (n *raftNode[N]) inBubble(out *World, job func()) {
+func (n *raftNode[N]) inBubble(job func()) {
 	bubbles.seed, bubbles.onPanic = &n.seed, n.onPanic
-	n.work <- func() {
-		job()
-		bubbles.wait()
-		n.state, n.now = n.read(), time.Now()
-		delay, exists := nextTimer()
-		n.isDue = exists && delay <= waitTime
-		n.next = 0
-		if exists && delay <= time.Hour {
-			n.next = int((delay + time.Millisecond - 1) / time.Millisecond)
-		}
-	}
+	n.work <- job
 	<-n.done
-	if n.failure != "" {
-		panic(usageError(n.failure))
+}
+
+func (n *raftNode[N]) observe() {
+	n.state, n.now = n.read(), time.Now()
+	delay, exists := delayUntil(bubbles.nextTimer())
+	n.isDue, n.next = exists && delay <= waitTime, 0
+	if delay, exists := delayUntil(bubbles.liveTimer()); exists {
+		n.next = int((delay + time.Millisecond - 1) / time.Millisecond)
 	}
-	out.report.Sent, n.world.sent = n.world.sent, nil
-	slices.SortStableFunc(out.report.Sent, func(a, b envelope) int { return cmp.Compare(a.To, b.To) })
 }
 
 // onPanic never returns, because the runtime would then end the process.
@@ -186,27 +192,29 @@ func (n *raftNode[N]) tick() {
 			return
 		}
 		// Reading costs more than a timer, so a node that keeps polling is read less often.
-		if (fired < minTickTimers || fired%16 == 0) && !reflect.DeepEqual(n.read(), n.state) || !fireTimer() {
+		if (fired < minTickTimers || fired%16 == 0) && n.read() != n.state || !fireTimer() {
 			return
 		}
 	}
 }
 
-func (n *raftNode[N]) read() (state *RaftState) {
+// read returns the same pointer as long as the state is unchanged.
+func (n *raftNode[N]) read() *RaftState {
 	if len(n.world.held) > 0 || n.failure != "" {
 		return nil
 	}
+	stalling := stalls.world
+	stalls.world = nil
 	n.await(n.CallTimeout/2, "Read is blocked. The node has a deadlock, or holds a lock while it waits. Read needs no lock", func() {
-		s := n.Read(n.node)
-		// tick compares this state with later ones, so it must not share memory with the node.
-		s.Log, s.Members, s.OldMembers = slices.Clone(s.Log), slices.Clone(s.Members), slices.Clone(s.OldMembers)
-		if s.Applied != nil {
-			applied := slices.Clone(*s.Applied)
-			s.Applied = &applied
+		if state := n.Read(n.node); !state.equals(n.latest) {
+			n.latest = state.copyAfter(n.latest)
 		}
-		state = &s
 	})
-	return state
+	stalls.world = stalling
+	if len(n.world.held) > 0 {
+		return nil
+	}
+	return n.latest
 }
 
 // await runs f, and lets time pass while f is blocked. It ends early if a pause is held.
@@ -223,31 +231,44 @@ func (n *raftNode[N]) await(limit time.Duration, failure string, f func()) {
 	}
 }
 
-func (n *raftNode[N]) variables() any {
-	type kit struct {
-		Supports   []string       `json:"supports"`
-		Answers    []clientAnswer `json:"answers,omitzero"`
-		Pauses     int            `json:"pauses,omitzero"`
-		Paused     int            `json:"paused,omitzero"`
-		Due        bool           `json:"due,omitzero"`
-		Next       int            `json:"next,omitzero"`
-		Misapplied string         `json:"misapplied,omitzero"`
+func (s *RaftState) equals(other *RaftState) bool {
+	return s.Term == other.Term && s.Role == other.Role && s.CommitIndex == other.CommitIndex && s.SnapshotIndex == other.SnapshotIndex &&
+		slices.Equal(s.Log, other.Log) && slices.Equal(s.OldMembers, other.OldMembers) &&
+		(s.Members == nil) == (other.Members == nil) && slices.Equal(s.Members, other.Members) &&
+		(s.Applied == nil) == (other.Applied == nil) && (s.Applied == nil || slices.Equal(*s.Applied, *other.Applied))
+}
+
+// copyAfter returns a copy that shares no memory with the node. It extends the lists of the previous copy, if it can.
+func (s RaftState) copyAfter(previous *RaftState) *RaftState {
+	s.Log, s.Members, s.OldMembers = copyList(s.Log, previous.Log), slices.Clone(s.Members), slices.Clone(s.OldMembers)
+	if s.Applied != nil {
+		var applied []string
+		if previous.Applied != nil {
+			applied = *previous.Applied
+		}
+		applied = copyList(*s.Applied, applied)
+		s.Applied = &applied
 	}
-	return struct {
-		*RaftState
-		Kit kit `json:"kit"`
-	}{n.state, kit{n.features, n.world.answers, n.world.pauses, len(n.world.held), n.isDue, n.next, n.world.misapplied}}
+	return &s
 }
 
-func nextTimer() (delay time.Duration, exists bool) {
-	when := bubbles.nextTimer()
-	return max(1, time.Duration(when-time.Now().UnixNano())), when != 0
+func copyList[T comparable](list, previous []T) []T {
+	if commonPrefix(list, previous) < len(previous) {
+		return slices.Clone(list)
+	}
+	return append(previous, list[len(previous):]...)
 }
 
-// fireTimer advances the clock to the next timer. It ignores distant timers, which stand for "never" and could overflow the clock.
+// delayUntil ignores distant timers, which stand for "never" and could overflow the clock.
+func delayUntil(timer int64) (delay time.Duration, exists bool) {
+	delay = max(1, time.Duration(timer-time.Now().UnixNano()))
+	return delay, timer != 0 && delay <= time.Hour
+}
+
+// fireTimer advances the clock to the next timer.
 func fireTimer() bool {
-	delay, exists := nextTimer()
-	if !exists || delay > time.Hour {
+	delay, exists := delayUntil(bubbles.nextTimer())
+	if !exists {
 		return false
 	}
 	time.Sleep(delay)

@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 	_ "unsafe" // for go:linkname
 )
@@ -26,6 +27,9 @@ var bubbles struct {
 	run       func(main func())
 	wait      func()       // returns when all other goroutines of the bubble are blocked
 	nextTimer func() int64 // no timer fires before this Unix time in nanoseconds; 0 if there is no timer
+	liveTimer func() int64 // like nextTimer, but exact: it ignores timers that were stopped or postponed
+	skipStall func()       // this goroutine's next stall point does not count
+	onStall   func(pc uintptr, isSkipped bool) (isUserCode bool)
 	onPanic   func(cause any)
 	seed      *uint64
 }
@@ -36,6 +40,9 @@ var lockstep struct {
 	run       func(func())
 	wait      func()
 	nextTimer func() int64
+	liveTimer func() int64
+	skipStall func()
+	onStall   func(uintptr, bool) bool
 	onPanic   func(any)
 	seed      *uint64
 }
@@ -43,6 +50,36 @@ var lockstep struct {
 func init() {
 	lockstep.run, lockstep.wait = synctestRun, synctestWait
 	lockstep.nextTimer = func() int64 { return getg().bubble.timers.wakeTime() }
+	lockstep.liveTimer = lockstepLiveTimer
+	lockstep.skipStall = func() { getg().lockstepSkips = true }
+}
+
+func lockstepLiveTimer() (when int64) {
+	for _, entry := range getg().bubble.timers.heap {
+		if t := entry.timer; t.state&timerZombie == 0 && t.when > 0 && (when == 0 || t.when < when) {
+			when = t.when
+		}
+	}
+	return when
+}
+
+//go:linkname lockstepStall sync.lockstepStall
+func lockstepStall(pc uintptr) {
+	gp := getg()
+	if gp.bubble == nil || gp != gp.m.curg || gp.lockstepLocks > 0 {
+		return
+	}
+	gp.lockstepLocks++ // onStall takes locks too
+	if lockstep.onStall(pc, gp.lockstepSkips) {
+		gp.lockstepSkips = false
+	}
+	gp.lockstepLocks--
+}
+
+//go:linkname lockstepCount sync.lockstepCount
+func lockstepCount(change int32) {
+	gp := getg()
+	gp.lockstepLocks = max(0, gp.lockstepLocks+change) // one goroutine may unlock for another
 }
 
 //go:linkname lockstepRand
@@ -85,6 +122,29 @@ var patches = []struct{ file, original, replacement string }{
 	{"runtime/rand.go", "globalRand.state.Init(*seed)", "clear(seed[:]); @"},
 	// A panic in any goroutine fails the step, and not the process.
 	{"runtime/panic.go", "preprintpanics(&p)", "if gp.bubble != nil { lockstep.onPanic(e) }; @"},
+	// Each goroutine counts its locks, because a stall under a lock could block other nodes, or show Restart a half-updated node.
+	{"runtime/runtime2.go", " *synctestBubble\n", " *synctestBubble; lockstepLocks int32; lockstepSkips bool\n"},
+	{"runtime/proc.go", "func gdestroy(gp *g) {", "@ gp.lockstepLocks, gp.lockstepSkips = 0, false;"},
+	{"sync/runtime.go", "func fatal(string)", "@; func lockstepStall(uintptr); func lockstepCount(int32)"},
+	{"sync/mutex.go", "m.mu.Lock()", "@; lockstepCount(1)"},
+	{"sync/mutex.go", "return m.mu.TryLock()", "if !m.mu.TryLock() { return false }; lockstepCount(1); return true"},
+	{"sync/mutex.go", "m.mu.Unlock()", "@; lockstepCount(-1)"},
+	{"sync/rwmutex.go", "if rw.readerCount.Add(1) < 0 {", "lockstepCount(1); @"},
+	{"sync/rwmutex.go", "if rw.readerCount.CompareAndSwap(c, c+1) {", "@ lockstepCount(1);"},
+	{"sync/rwmutex.go", "func (rw *RWMutex) RUnlock() {", "@ lockstepCount(-1);"},
+	// These are the stall points. The first point after a sleep is skipped, because it would only make the sleep longer.
+	{"sync/mutex.go", "import (", `@ "internal/runtime/sys";`},
+	{"sync/rwmutex.go", "import (", `@ "internal/runtime/sys";`},
+	{"sync/mutex.go", "func (m *Mutex) Lock() {", "@ lockstepStall(sys.GetCallerPC());"},
+	{"sync/rwmutex.go", "func (rw *RWMutex) Lock() {", "@ lockstepStall(sys.GetCallerPC());"},
+	{"sync/rwmutex.go", "func (rw *RWMutex) RLock() {", "@ lockstepStall(sys.GetCallerPC());"},
+	{"runtime/chan.go", "func chansend1(c *hchan, elem unsafe.Pointer) {", "@ lockstepStall(sys.GetCallerPC());"},
+	{"runtime/select.go", "nsends, nrecvs int, block bool) (int, bool) {", "@ if block && nsends > 0 { lockstepStall(sys.GetCallerPC()) };"},
+	{"runtime/time.go", "func timeSleep(ns int64) {", "@ getg().lockstepSkips = true;"},
+	// These patches only save time. Most goroutines would outgrow a smaller stack, and a heap without collections has many page faults.
+	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = max(fixedStack, 8192)"},
+	{"runtime/proc.go", "newg = malg(stackMin)", "newg = malg(int32(startingStackSize) - stackSystem)"},
+	{"runtime/mheap.go", "h.pages.grow(v, nBase-v)", "sysHugePage(unsafe.Pointer(v), nBase-v); @"},
 }
 
 const rebuiltVariable = "LOCKSTEP_GO_REBUILT"
@@ -95,13 +155,17 @@ func runPatched(mainFolder string) error {
 	if !hasInfo || os.Getenv(rebuiltVariable) != "" {
 		return errors.New("the Raft adapter cannot rebuild itself. Start it with `go run`, inside its module")
 	}
-	settings, err := exec.Command("go", "env", "-json", "GOROOT", "GOCACHE", "GOMODCACHE", "GOVERSION").Output()
+	settings, err := exec.Command("go", "env", "-json", "GOROOT", "GOCACHE", "GOMODCACHE", "GOVERSION", "GOFLAGS").Output()
 	if err != nil {
 		return fmt.Errorf("the Raft adapter needs the go command: %w", err)
 	}
 	env := decode[map[string]string]("the output of go env", settings)
+	build, err := findBuild(info, env["GOFLAGS"])
+	if err != nil {
+		return err
+	}
 	root := env["GOROOT"]
-	folder := filepath.Join(env["GOCACHE"], fmt.Sprintf("lockstep-%.8x", sha256.Sum256(fmt.Append(settings, patches))))
+	folder := filepath.Join(env["GOCACHE"], fmt.Sprintf("lockstep-%.8x", sha256.Sum256(fmt.Append(nil, root, env["GOVERSION"], patches))))
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return err
 	}
@@ -112,18 +176,16 @@ func runPatched(mainFolder string) error {
 			return err
 		}
 	}
-	overlay, err := writeOverlay(root, folder)
+	overlay, err := writeOverlay(root, folder, build)
 	if err != nil {
 		return err
 	}
-	arguments := []string{"run", "-overlay", overlay}
-	for _, setting := range info.Settings {
-		if setting.Key == "-tags" || setting.Key == "-ldflags" {
-			arguments = append(arguments, setting.Key+"="+setting.Value)
-		}
+	target := build.files
+	if target == nil {
+		target = []string{strings.Replace(info.Path, "command-line-arguments", mainFolder, 1)}
 	}
-	arguments = append(arguments, strings.Replace(info.Path, "command-line-arguments", mainFolder, 1))
-	command := exec.Command(filepath.Join(root, "bin", "go"), append(arguments, os.Args[1:]...)...)
+	arguments := slices.Concat([]string{"run", "-overlay", overlay}, build.flags, target, os.Args[1:])
+	command := exec.Command(filepath.Join(root, "bin", "go"), arguments...)
 	command.Stdin, command.Stdout, command.Stderr = os.Stdin, os.Stdout, os.Stderr
 	// An old go.mod selects timers that bubbles do not support, and a rand.Seed that all nodes would share.
 	command.Env = append(os.Environ(), rebuiltVariable+"=1", "GOROOT="+root, "GOTOOLCHAIN=local",
@@ -131,12 +193,19 @@ func runPatched(mainFolder string) error {
 	return command.Run()
 }
 
-// writeOverlay returns the path of the file for -overlay.
-func writeOverlay(root, folder string) (string, error) {
-	sources, copies := map[string]string{}, map[string]string{}
+// writeOverlay returns the path of the file for -overlay, which includes the user's own overlay.
+func writeOverlay(root, folder string, build userBuild) (string, error) {
+	copies, err := build.replacements()
+	if err != nil {
+		return "", err
+	}
+	sources := map[string]string{}
 	for _, patch := range patches {
 		path := filepath.Join(root, "src", patch.file)
 		if sources[path] == "" {
+			if _, isReplaced := copies[path]; isReplaced {
+				return "", fmt.Errorf("the overlay %s replaces %s, which the Raft adapter must patch", build.overlay, patch.file)
+			}
 			source, err := os.ReadFile(path)
 			if err != nil {
 				return "", err
@@ -154,8 +223,9 @@ func writeOverlay(root, folder string) (string, error) {
 			return "", err
 		}
 	}
-	overlay := filepath.Join(folder, "overlay.json")
-	return overlay, writeAtomically(overlay, encode(map[string]any{"Replace": copies}))
+	content := encode(map[string]any{"Replace": copies})
+	overlay := filepath.Join(folder, fmt.Sprintf("overlay-%.8x.json", sha256.Sum256(content)))
+	return overlay, writeAtomically(overlay, content)
 }
 
 // writeAtomically is needed because several adapters start at once.

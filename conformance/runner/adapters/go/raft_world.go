@@ -24,11 +24,12 @@ type RaftWorld struct {
 
 	life        int // counts the restarts
 	callTimeout time.Duration
+	receivers   []string // all nodes, because the node may change Peers
 
 	mutex    sync.Mutex
-	sent     []envelope
+	sent     []packet
 	answers  []clientAnswer
-	calls    map[routing]chan Message
+	calls    map[callID]chan *packet
 	lastCall int
 	pauses   int // the number of pauses in this step
 	holdAt   int // the number of the pause to hold
@@ -46,12 +47,16 @@ type Message struct {
 	Error *string `json:"error,omitempty"`
 }
 
-// routing matches a reply to its call. It is zero for a message from Send.
-type routing struct {
-	Life    int  `json:"life,omitzero"`
-	Call    int  `json:"call,omitzero"`
-	IsReply bool `json:"isReply,omitzero"`
+// packet is a message in the network.
+type packet struct {
+	to      string
+	message Message
+	call    callID // zero for a message from Send
+	isReply bool
 }
+
+// callID matches a reply to its call.
+type callID struct{ life, number int }
 
 type clientAnswer struct {
 	ID    string  `json:"id"`
@@ -61,22 +66,22 @@ type clientAnswer struct {
 // ErrTimeout is the error of a call without a reply.
 var ErrTimeout = errors.New("the call timed out")
 
+func newMessage(method string, body any) Message {
+	return Message{Method: method, Body: encodeNamed("the message", method, body)}
+}
+
 // Decode stores the body in the value that the pointer refers to.
 func (m Message) Decode(pointer any) {
-	decodeInto("the message", m.Body, pointer)
+	decodeNamed("the message", m.Method, m.Body, pointer)
 }
 
 // Dispatch calls a method in the style of net/rpc, and returns its reply or its error.
 // For "Vote" or "Raft.Vote", it calls receiver.Vote(args, &reply).
 func (m Message) Dispatch(receiver any) any {
-	name := m.Method[strings.LastIndex(m.Method, ".")+1:]
-	method := reflect.ValueOf(receiver).MethodByName(name)
-	if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Pointer {
-		panic(usageError(fmt.Sprintf("%T has no method %s(args, *reply)", receiver, name)))
-	}
-	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
+	method := m.methodOf(receiver)
+	args, reply := reflect.New(method.Type().In(1)), reflect.New(method.Type().In(2).Elem())
 	m.Decode(args.Interface())
-	for _, result := range method.Call([]reflect.Value{args.Elem(), reply}) {
+	for _, result := range method.Call([]reflect.Value{reflect.ValueOf(receiver), args.Elem(), reply}) {
 		if err, failed := result.Interface().(error); failed {
 			return err
 		}
@@ -84,9 +89,31 @@ func (m Message) Dispatch(receiver any) any {
 	return reply.Interface()
 }
 
+type methodKey struct {
+	receiver reflect.Type
+	name     string
+}
+
+// methods is a cache, because MethodByName takes longer than most handlers.
+var methods sync.Map
+
+// methodOf returns a function whose first parameter is the receiver.
+func (m Message) methodOf(receiver any) reflect.Value {
+	key := methodKey{reflect.TypeOf(receiver), m.Method[strings.LastIndex(m.Method, ".")+1:]}
+	if known, exists := methods.Load(key); exists {
+		return known.(reflect.Value)
+	}
+	method, exists := key.receiver.MethodByName(key.name)
+	if !exists || method.Type.NumIn() != 3 || method.Type.In(2).Kind() != reflect.Pointer {
+		failBinding("cannot deliver the message %q, because %T has no method %s(args, *reply)", m.Method, receiver, key.name)
+	}
+	methods.Store(key, method.Func)
+	return method.Func
+}
+
 // Send sends the body as JSON, and expects no reply. The method may be empty.
 func (w *RaftWorld) Send(to, method string, body any) {
-	w.post(to, Message{Method: method, Body: encode(body)}, routing{})
+	w.post(packet{to: to, message: newMessage(method, body)})
 }
 
 // Call sends the arguments as JSON, and blocks until it can decode the reply or the call times out. reply is a pointer, or nil.
@@ -96,20 +123,22 @@ func (w *RaftWorld) Call(to, method string, args, reply any) error {
 
 // CallWithin is like Call, with its own timeout.
 func (w *RaftWorld) CallWithin(timeout time.Duration, to, method string, args, reply any) error {
-	replies := make(chan Message, 1)
+	replies := make(chan *packet, 1)
 	w.mutex.Lock()
 	w.lastCall++
-	route := routing{Life: w.life, Call: w.lastCall}
-	w.calls[route] = replies
+	call := callID{w.life, w.lastCall}
+	w.calls[call] = replies
 	w.mutex.Unlock()
-	w.post(to, Message{Method: method, Body: encode(args)}, route)
+	w.post(packet{to: to, message: newMessage(method, args), call: call})
+	// A stall at the caller's next lock would only delay the reply, which the search does anyway.
+	defer bubbles.skipStall()
 	select {
-	case message := <-replies:
-		if message.Error != nil {
-			return errors.New(*message.Error)
+	case p := <-replies:
+		if p.message.Error != nil {
+			return errors.New(*p.message.Error)
 		}
 		if reply != nil {
-			message.Decode(reply)
+			p.message.Decode(reply)
 		}
 		return nil
 	case <-time.After(timeout):
@@ -129,10 +158,17 @@ func (w *RaftWorld) Misapplied(text string) {
 // but the kit may hold it while it delivers messages, fires timers or crashes the node.
 func (w *RaftWorld) Pause() {
 	w.mutex.Lock()
-	if w.pauses++; w.pauses != w.holdAt {
-		w.mutex.Unlock()
-		return
+	w.pauses++
+	isHeld := w.pauses == w.holdAt
+	w.mutex.Unlock()
+	if isHeld {
+		w.hold()
 	}
+}
+
+// hold blocks until the kit resumes the goroutine.
+func (w *RaftWorld) hold() {
+	w.mutex.Lock()
 	resumed := make(chan struct{})
 	w.held = append(w.held, resumed)
 	w.mutex.Unlock()
@@ -148,10 +184,14 @@ func (w *RaftWorld) resume() {
 	}
 }
 
-func (w *RaftWorld) post(to string, message Message, route routing) {
+func (w *RaftWorld) post(p packet) {
+	if !slices.Contains(w.receivers, p.to) {
+		failBinding("cannot send the message %q to %q, because the nodes are %s", p.message.Method, p.to, strings.Join(w.receivers, ", "))
+	}
+	p.message.From = w.Node
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	w.sent = append(w.sent, envelope{to, encode(message), encode(route)})
+	w.sent = append(w.sent, p)
 }
 
 func (w *RaftWorld) answer(id string, value *string) {
@@ -160,26 +200,24 @@ func (w *RaftWorld) answer(id string, value *string) {
 	w.answers = append(w.answers, clientAnswer{id, value})
 }
 
-func (w *RaftWorld) sendReply(request Message, route routing, result any) {
-	message := Message{Method: strings.TrimSpace(request.Method + " reply")}
+func (w *RaftWorld) sendReply(request *packet, result any) {
+	message := Message{Method: strings.TrimSpace(request.message.Method + " reply")}
 	if err, failed := result.(error); failed {
 		text := err.Error()
 		message.Error = &text
 	} else {
-		message.Body = encode(result)
+		message = newMessage(message.Method, result)
 	}
-	route.IsReply = true
-	w.post(request.From, message, route)
+	w.post(packet{to: request.message.From, message: message, call: request.call, isReply: true})
 }
 
 // receiveReply ignores duplicates, and replies to calls from before a crash.
-func (w *RaftWorld) receiveReply(message Message, route routing) {
+func (w *RaftWorld) receiveReply(reply *packet) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	route.IsReply = false
-	if replies, isOpen := w.calls[route]; isOpen {
-		delete(w.calls, route)
-		replies <- message
+	if replies, isOpen := w.calls[reply.call]; isOpen {
+		delete(w.calls, reply.call)
+		replies <- reply
 	}
 }
 
@@ -198,7 +236,7 @@ func (d *Disk) Get(key string, pointer any) bool {
 	defer d.mutex.Unlock()
 	text, exists := d.current[key]
 	if exists {
-		decodeInto("the stored value", text, pointer)
+		decodeNamed("the stored value", key, text, pointer)
 	}
 	return exists
 }
@@ -207,7 +245,7 @@ func (d *Disk) Get(key string, pointer any) bool {
 func (d *Disk) Set(key string, value any) {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	d.current[key] = encode(value)
+	d.current[key] = encodeNamed("the stored value", key, value)
 }
 
 // Delete removes a key, if it exists.
@@ -238,8 +276,26 @@ func (d *Disk) Sync() {
 	}
 }
 
-func decodeInto(what string, text json.RawMessage, pointer any) {
+// bindingError is the step's first failure of the transport or the disk. Such a failure says nothing about the Raft.
+var bindingError string
+
+// failBinding records the failure before it panics, because the node may recover.
+func failBinding(format string, values ...any) {
+	text := fmt.Sprintf(format, values...)
+	bindingError = cmp.Or(bindingError, text)
+	panic(usageError(text))
+}
+
+func encodeNamed(what, name string, value any) json.RawMessage {
+	text, err := json.Marshal(value)
+	if err != nil {
+		failBinding("cannot encode %s %q, a %T, as JSON: %v", what, name, value, err)
+	}
+	return text
+}
+
+func decodeNamed(what, name string, text json.RawMessage, pointer any) {
 	if err := json.Unmarshal(text, pointer); err != nil {
-		panic(usageError(fmt.Sprintf("cannot decode %s %s: %v", what, text, err)))
+		failBinding("cannot decode %s %q, %.200s, into a %T: %v", what, name, text, pointer, err)
 	}
 }

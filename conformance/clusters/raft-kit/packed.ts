@@ -1,0 +1,139 @@
+/**
+ * The packed protocol, which only the Go library speaks (raft_wire.go). Each request and reply is a line of fields, separated by tabs.
+ * A request is the node, the input's type, its timing and its arguments. A reply is a `Head` in JSON, and then the receiver, number and
+ * text of each sent message. The child keeps the messages, so only a report parses their text.
+ */
+import { TlaError } from '../../checker/index.ts';
+import { type Failure, type Fields, isList, type Json, typedAs, type Waiting } from '../../runner/index.ts';
+import { type ChildDriver, transportError, wrapIntegers } from '../../runner/index-node.ts';
+import { answerOf, type Feature, type Input, type Output, type Status, statusOf } from './nodes.ts';
+
+/** Projects keep their copy of the library, so a new version must be added beside this one. */
+const VERSION = 1;
+
+/** Fields that are zero or empty are left out, and only the reply to `Create` has `supports`. */
+interface Head extends Partial<Status> {
+  readonly error?: string;
+  readonly bindingError?: string;
+  /** Left out if nothing has changed. Its `log` and `applied` follow the kept items of the last state. */
+  readonly state?: Record<string, Json>;
+  readonly keptLog?: number;
+  readonly keptApplied?: number;
+}
+
+interface Packet {
+  readonly number: string;
+  readonly text: string;
+}
+
+const NO_STATE: Fields = {};
+
+export class PackedProtocol {
+  private readonly driver: ChildDriver;
+  private readonly states: Map<string, Fields> = new Map();
+  private supports: readonly Feature[] = [];
+  /** The answered requests of this cluster. */
+  private history: string[] = [];
+
+  /** @throws TlaError */
+  constructor(driver: ChildDriver, version: Json) {
+    if (version !== VERSION) throw new TlaError('config', "The adapter's library is newer than this Lockstep. Update Lockstep");
+    this.driver = driver;
+  }
+
+  *create(name: string, names: readonly string[]): Waiting<Output | Failure> {
+    const request = `${name}\tCreate\t${names.join()}`;
+    if (name === names[0]) this.history = [];
+    this.history.push(request);
+    const { lines, failure } = yield* this.driver.exchange([request]);
+    return failure ?? this.decode(name, lines[0] ?? '');
+  }
+
+  *stepAll(steps: readonly { readonly name: string; readonly input: Input }[]): Waiting<readonly (Output | Failure)[]> {
+    const requests = steps.map(({ name, input }) => requestOf(name, input));
+    const first = yield* this.driver.exchange(requests);
+    const { lines, failure } = first.failure !== undefined && steps.length > 1 ? yield* this.isolate(requests, first.failure) : first;
+    this.history.push(...requests);
+    const results: (Output | Failure)[] = [];
+    for (const line of lines) {
+      const result = this.decode(steps[results.length]?.name ?? '', line);
+      results.push(result);
+      if ('error' in result) return results;
+    }
+    return failure === undefined ? results : [...results, failure];
+  }
+
+  content(message: unknown): unknown {
+    return JSON.parse(wrapIntegers(typedAs<Packet>(message).text));
+  }
+
+  /** A child that exits or hangs loses its replies to the whole batch. So a new child repeats the run, and takes that batch step by step. */
+  private *isolate(requests: readonly string[], first: Failure): ReturnType<ChildDriver['exchange']> {
+    const lines: string[] = [];
+    for (const request of [...this.history, ...requests]) {
+      const { lines: replies, failure } = yield* this.driver.exchange([request]);
+      if (failure !== undefined) return { lines: lines.slice(this.history.length), failure: first };
+      lines.push(...replies);
+    }
+    // A failure that does not recur must not be lost.
+    return { lines: [], failure: first };
+  }
+
+  /** @throws TlaError */
+  private decode(name: string, line: string): Output | Failure {
+    const fields = line.split('\t');
+    const head: Head = JSON.parse(fields[0] ?? '');
+    if (head.bindingError !== undefined) throw transportError(head.bindingError);
+    if (head.error !== undefined) return { error: head.error };
+    if (head.supports !== undefined) this.supports = statusOf({ supports: head.supports }).supports;
+    const { pauses = 0, paused = 0, due = false, next, stalls, misapplied } = head;
+    const answers = head.answers?.map(({ id, value }) => answerOf(id, value)) ?? [];
+    const sent: { readonly to: string; readonly message: Packet }[] = [];
+    for (let i = 1; i < fields.length; i += 3)
+      sent.push({ to: fields[i] ?? '', message: { number: fields[i + 1] ?? '', text: fields[i + 2] ?? '' } });
+    const state = this.update(name, head);
+    return {
+      variables: paused > 0 ? NO_STATE : state,
+      status: { supports: this.supports, answers, pauses, paused, due, next, stalls, misapplied },
+      sent,
+    };
+  }
+
+  private update(name: string, { state, keptLog = 0, keptApplied = 0 }: Head): Fields {
+    const old = this.states.get(name) ?? NO_STATE;
+    if (state === undefined) return old;
+    state.log = joined(old.log, keptLog, state.log);
+    if (state.applied !== undefined) state.applied = joined(old.applied, keptApplied, state.applied);
+    this.states.set(name, state);
+    return state;
+  }
+}
+
+/** Go encodes an empty tail as null. An unchanged list stays the same object. */
+function joined(old: Json | undefined, kept: number, tail: Json | undefined): readonly Json[] {
+  const before = isList(old) ? old : [];
+  const prefix = kept === before.length ? before : before.slice(0, kept);
+  return isList(tail) && tail.length > 0 ? prefix.concat(tail) : prefix;
+}
+
+function requestOf(name: string, input: Input): string {
+  const { type, after = -1, pause = 0, stall = 0, overlaps } = input;
+  return `${name}\t${type}\t${after}\t${pause}\t${stall}\t${overlaps ? 1 : 0}\t${argumentsOf(input)}`;
+}
+
+function argumentsOf(input: Input): string {
+  switch (input.type) {
+    case 'Deliver':
+      return typedAs<Packet>(input.message).number;
+    case 'Submit':
+      return input.command;
+    case 'Query':
+      return input.id;
+    case 'Transfer':
+      return input.to;
+    case 'Reconfigure':
+      return `${input.change}\t${input.member}\t${input.members.join()}`;
+    default:
+      return '';
+  }
+}
