@@ -166,6 +166,7 @@ export class Board {
     const seconds = this.seconds();
     const parts = [...this.running].map(([name, progress]) => {
       if (progress === undefined) return `${name} starts`;
+      if (progress.activity !== undefined) return isShort ? progress.activity : `${name} ${progress.activity}`;
       return `${name} ${counted(progress.states, 'state')}${progress.rate === undefined || isShort ? '' : `, ${grouped(progress.rate)}/s`}`;
     });
     const total = isShort ? `/${grouped(searches.size)}` : ` of ${counted(searches.size, 'model')}`;

@@ -167,6 +167,8 @@ export interface LockstepProgress {
   readonly depth: number;
   readonly queue: number;
   readonly seconds: number;
+  /** Says what the check does before its first state. It is shown in place of the counts. */
+  readonly activity?: string;
 }
 
 /** The partial result of a check that was stopped. */

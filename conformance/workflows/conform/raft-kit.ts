@@ -11,7 +11,7 @@ import {
   RaftSearch,
   refusalWarnings,
 } from '../../clusters/index.ts';
-import { finished, type LockstepProgress, stoppedResult } from '../../runner/index.ts';
+import { finished, type LockstepProgress, stoppedResult, type Waiting } from '../../runner/index.ts';
 import type { Selected } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED, oneLine, stopwatch } from '../../support/index.ts';
 import type { ModelReport, Walking } from './model-report.ts';
@@ -51,7 +51,11 @@ export async function runKit(
     if (steps++ % STEPS_PER_PROGRESS === 0)
       watcher.progress(progress(), () => ({ ...base, result: stoppedResult(cutShort(search), progress()) }));
   });
-  const stopped = await finished(search.run())
+  function* run(): Waiting<void> {
+    if (kit.isChild) watcher.progress({ ...progress(), activity: 'starts its adapter (a first build can take minutes)' }, () => base);
+    yield* search.run();
+  }
+  const stopped = await finished(run())
     .then(() => undefined, limitOf)
     .finally(() => finished(nodes.close()));
   const gap = stopped ?? gapOf(search, nodes, task);

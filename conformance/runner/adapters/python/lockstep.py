@@ -13,6 +13,7 @@ import json
 import marshal
 import os
 import pickle
+import reprlib
 import sys
 import threading
 import traceback
@@ -20,7 +21,7 @@ import types
 import warnings
 from collections.abc import Callable, Collection, Iterable, Mapping, Set
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar
 
 if TYPE_CHECKING:
     import asyncio
@@ -221,8 +222,29 @@ class _Session(Generic[System]):
 class _PicklingWorld(World):
     """Sends messages as pickles, because JSON would change bytes, tuples, integer keys and classes."""
 
+    def __init__(self, peers: list[str]) -> None:
+        super().__init__()
+        self._peers = list(peers)
+        # The first failure of the transport or the disk. It is recorded, because the node may catch the exception.
+        self._failure: str | None = None
+
     def send(self, to: str, message: object = None, payload: object = None) -> None:
-        super().send(to, repr(message), pickle.dumps({"message": message, "payload": payload}).hex())
+        try:
+            if to != self.node and to not in self._peers:
+                raise ValueError(f"the other nodes are {', '.join(self._peers)}")
+            super().send(to, repr(message), pickle.dumps({"message": message, "payload": payload}).hex())
+        except Exception as error:
+            self._fail(f"pickle and send the message {reprlib.repr(message)} to {to!r}", error)
+
+    def _unpickle(self, what: str, data: bytes) -> Any:
+        try:
+            return pickle.loads(data)
+        except Exception as error:
+            self._fail(f"unpickle {what}", error)
+
+    def _fail(self, action: str, error: Exception) -> NoReturn:
+        self._failure = self._failure or f"cannot {action}: {_describe(error)}"
+        raise error
 
 
 class _Node(_Session[System]):
@@ -232,17 +254,20 @@ class _Node(_Session[System]):
         report: dict[str, Any] = {}
         try:
             if "create" in request:
-                self.world = _PicklingWorld() if request["node"] else World()
+                self.world = _PicklingWorld(request["create"].get("peers", [])) if request["node"] else World()
                 self.world.node = request["node"]
                 self.system = self.reach([], report)
             else:
                 step = request["step"]
-                if request["node"] and "payload" in step:
-                    step.update(pickle.loads(bytes.fromhex(step["payload"])))
+                if isinstance(self.world, _PicklingWorld) and "payload" in step:
+                    step.update(self.world._unpickle(f"the message {step['message']:.200}", bytes.fromhex(step["payload"])))
                 report = self.record(self.system, step)
-            return f',"kept":{self.observe(self.system, report)}'
+            kept = self.observe(self.system, report)
         except Exception as error:
-            return f',"kept":{_encode({"error": _describe(error)})}'
+            kept = _encode({"error": _describe(error)})
+        if isinstance(self.world, _PicklingWorld) and self.world._failure:
+            kept = _encode({"bindingError": self.world._failure})
+        return f',"kept":{kept}'
 
 
 def _parse(line: bytes) -> dict[str, Any]:

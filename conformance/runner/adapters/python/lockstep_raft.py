@@ -1,6 +1,6 @@
 """Connects a Raft that uses asyncio to Lockstep's Raft kit: create a `RaftAdapter`, and call `serve`.
 
-Each node has its own event loop, virtual clock and random numbers. The manual's page is docs/raft-kit.md.
+Each node has its own event loop, virtual clock and random numbers. The manual's page is docs/raft-kit-languages.md.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ import uuid
 from collections.abc import Callable, Iterator
 from typing import Any, Generic, NoReturn, TypeVar
 
-from lockstep import Action, Adapter, Constants, World, _encode
+from lockstep import Action, Adapter, Constants, World, _encode, _PicklingWorld
 
 Node = TypeVar("Node")
 
@@ -36,6 +36,8 @@ _MAX_TURNS = 100_000
 # A Tick gives up on a silent node after this many timers, or ten times as many if they span less than _TICK_SECONDS.
 _TICK_TIMERS = 300
 _TICK_SECONDS = 10
+# A timer beyond this delay stands for "never".
+_NEVER_SECONDS = 3600
 _EPOCH = 1_700_000_000
 # These are two classes in Python 3.10, and one class later.
 _TIMEOUTS = tuple(dict.fromkeys([TimeoutError, asyncio.TimeoutError]))
@@ -78,6 +80,8 @@ class RaftAdapter(Generic[Node]):
         hosts: dict[str, _Host] = {}
 
         def create(constants: Constants, world: World) -> _Host:
+            if not isinstance(world, _PicklingWorld):
+                raise RuntimeError('a RaftAdapter needs "kit": "raft" in the binding')
             if world.node in hosts:
                 hosts.pop(world.node).close()
             host = hosts[world.node] = _Host(self, world, constants["peers"])
@@ -136,10 +140,13 @@ class RaftDisk:
         self._started = self._finished = 0
 
     def get(self, key: str, default: Any = None) -> Any:
-        return pickle.loads(self._values[key]) if key in self._values else default
+        return self._host.wire._unpickle(f"the stored value {key!r}", self._values[key]) if key in self._values else default
 
     def set(self, key: str, value: object) -> None:
-        self._values[key] = pickle.dumps(value)
+        try:
+            self._values[key] = pickle.dumps(value)
+        except Exception as error:
+            self._host.wire._fail(f"pickle the stored value {key!r}", error)
 
     def delete(self, key: str) -> None:
         self._values.pop(key, None)
@@ -163,7 +170,7 @@ class RaftDisk:
 class _Host:
     """Takes the kit's steps on one node, for one schedule."""
 
-    def __init__(self, adapter: RaftAdapter[Any], wire: World, peers: list[str]) -> None:
+    def __init__(self, adapter: RaftAdapter[Any], wire: _PicklingWorld, peers: list[str]) -> None:
         self.adapter = adapter
         self.wire = wire
         self.world = RaftWorld(self, wire.node, peers)
@@ -178,7 +185,7 @@ class _Host:
         self.answers: list[dict[str, object]] = []
         self.has_sent = False
         self.supports = [name for name in ("acknowledges", "query", "transfer", "compact", "reconfigure") if getattr(adapter, name)]
-        self.supports += ["overlap"] if adapter.tick else ["overlap", "clock"]
+        self.supports += ["overlap"] if adapter.tick else ["overlap", "clock", "time"]
 
     def start(self, make: Callable[[RaftWorld], object]) -> None:
         with self.loop.running():
@@ -222,6 +229,8 @@ class _Host:
         with loop.running():
             while self.overlapping:
                 loop.create_task(self.deliver(self.overlapping.pop(0)))
+            if step.get("after"):
+                loop.advance(step["after"] / 1000)
             match kind:
                 case "Deliver":
                     loop.create_task(self.deliver(step))
@@ -230,7 +239,8 @@ class _Host:
                 case "Tick":
                     self.tick()
                 case "Wait":
-                    loop.advance(_WAIT_SECONDS)
+                    if "after" not in step:
+                        loop.advance(_WAIT_SECONDS)
                 case "Resume":
                     loop.resume()
                 case _:
@@ -289,6 +299,8 @@ class _Host:
         loop, state = self.loop, self.state
         due = loop.next_timer() <= loop.now + _WAIT_SECONDS
         kit = {"supports": self.supports, "answers": self.answers, "pauses": loop.pauses, "paused": len(loop.held()), "due": due}
+        if "time" in self.supports and (delay := loop.next_timer() - loop.now) <= _NEVER_SECONDS:
+            kit["next"] = max(1, math.ceil(delay * 1000))
         return {**(dataclasses.asdict(state) if hasattr(state, "__dataclass_fields__") else state), "kit": kit}
 
 

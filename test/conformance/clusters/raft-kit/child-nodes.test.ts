@@ -26,3 +26,8 @@ test('an adapter library that is too old for the Raft kit is refused, with the c
   const nodes = nodesThatAnswer('{"lockstep":1,"state":{"variables":{}},"next":[]}');
   await expect(finished(nodes.create('n1', ['n1', 'n2']))).rejects.toThrow('Update its library with `lockstep init --language`');
 });
+
+test("a failure of the library's transport is an error of the binding, and not of the step", async () => {
+  const nodes = nodesThatAnswer('{"lockstep":1,"kept":{"bindingError":"cannot pickle"}}');
+  await expect(finished(nodes.create('n1', ['n1', 'n2']))).rejects.toThrow('the Raft was not judged: cannot pickle');
+});

@@ -46,8 +46,8 @@ RaftAdapter(**{name: value for name, value in globals().items() if name in RaftA
   async function ask(request: object) {
     child.stdin.write(`${JSON.stringify(request)}\n`);
     await lines.next();
-    const { variables, sent = [], error } = JSON.parse((await lines.next()).value).kept ?? {};
-    return { seen: variables?.seen, ...variables?.kit, sent, error };
+    const { variables, sent = [], error, bindingError } = JSON.parse((await lines.next()).value).kept ?? {};
+    return { seen: variables?.seen, ...variables?.kit, sent, error, bindingError };
   }
   await ask({ lockstep: 1, constants: {} });
   const create = (node = 'n1') => ask({ node, create: { peers: ['n2'] } });
@@ -64,11 +64,41 @@ it('one Tick polls until the state changes, and Wait takes 10 ms', async () => {
       await asyncio.sleep(0.015)
       seen.append("later")
       while True: await asyncio.sleep(1)`);
-  expect(first).toMatchObject({ supports: ['overlap', 'clock'], due: true });
+  expect(first).toMatchObject({ supports: ['overlap', 'clock', 'time'], due: true });
   expect(await step('Tick')).toMatchObject({ seen: [5], due: false });
   expect(await step('Wait')).toMatchObject({ seen: [5], due: true });
   expect(await step('Wait')).toMatchObject({ seen: [5, 'later'], due: false });
   expect(await step('Tick')).toMatchObject({ seen: [5, 'later'] });
+});
+
+it('`after` fires the timers before the input, and `next` is the time until the next timer', async () => {
+  const { first, step } = await probe(`
+    submit = lambda w, command: seen.append(command)
+    async def main(w):
+      await asyncio.sleep(0.1)
+      seen.append("timer")`);
+  expect(first.next).toBe(100);
+  expect(await step('Wait', { after: 99 })).toMatchObject({ seen: [], next: 1 });
+  expect(await step('Wait', { after: 0 })).toMatchObject({ seen: [], next: 1 });
+  const { seen, next } = await step('Submit', { after: 1 });
+  expect([seen, next]).toEqual([['timer', 'c1'], undefined]);
+});
+
+it.for([
+  ['w.send("n2", ["vote", lambda: 0])', "cannot pickle and send the message ['vote', "],
+  ['await w.call("n9", "vote")', "'vote' to 'n9': ValueError: the other nodes are n2"],
+  ['w.send("n2", Unreadable())', 'cannot unpickle the message <__main__.Unreadable'],
+  ['w.disk.set("log", lambda: 0)', "cannot pickle the stored value 'log'"],
+  ['w.disk.set("log", Unreadable()); w.disk.get("log")', "cannot unpickle the stored value 'log'"],
+])('the binding fails, although the node catches the exception, at: %s', async ([line, error]) => {
+  const { step } = await probe(`
+    class Unreadable:
+      def __reduce__(self): return int, ("no number",)
+    async def submit(w, command):
+      try: ${line}
+      except Exception: pass`);
+  const { bindingError, sent } = await step('Submit');
+  expect(bindingError ?? (await step('Deliver', sent[0])).bindingError).toContain(error);
 });
 
 it('random numbers, times and the order of sets repeat in every schedule and process', async () => {

@@ -3,14 +3,20 @@ package main
 
 import (
 	"fmt"
+	"log"
 	"math/rand"
 	rand2 "math/rand/v2"
+	"os"
 	"runtime"
+	"strings"
 	"sync"
 	"time"
 
 	"lockstep"
 )
+
+// built is set by a build flag, or by a file of an overlay.
+var built = "plain"
 
 type node struct {
 	*lockstep.RaftWorld
@@ -18,18 +24,40 @@ type node struct {
 	connection sync.Mutex
 	ballast    []byte
 	numbers    map[int]int
+	state      lockstep.RaftState
 }
 
 func (n *node) tell(values ...any) { n.Send("n2", "", fmt.Sprint(values...)) }
 
 func (n *node) submit(command string) bool {
-	switch command {
+	switch name, argument, _ := strings.Cut(command, " "); name {
 	case "call":
 		n.connection.Lock()
 		defer n.connection.Unlock()
 		start, reply := time.Now(), ""
-		err := n.Call("n2", "", "request", &reply)
-		n.tell(reply, err, time.Since(start))
+		err := n.Call("n2", argument, "request", &reply)
+		n.tell(reply, " ", err, time.Since(start))
+	case "send":
+		n.Send("n1", argument, argument)
+	case "show":
+		n.state = lockstep.RaftState{Log: n.state.Log[:0], Applied: &[]string{}}
+		for _, word := range strings.Fields(argument) {
+			n.state.Log = append(n.state.Log, lockstep.RaftEntry{Term: 1, Command: word})
+			*n.state.Applied = append(*n.state.Applied, word)
+		}
+	case "impatient":
+		time.AfterFunc(time.Millisecond, func() {}).Stop()
+		n.tell(n.CallWithin(50*time.Millisecond, "n2", "", "request", nil))
+	case "misapply":
+		n.Misapplied(argument)
+	case "synchronize":
+		n.synchronize()
+	case "misuse":
+		n.misuse(argument)
+	case "built":
+		n.tell(built)
+	case "exit":
+		os.Exit(3)
 	case "random":
 		n.chooseRandomly()
 	case "panic":
@@ -66,13 +94,69 @@ func (n *node) chooseRandomly() {
 	}
 }
 
+// synchronize has seven stall points. The words show how far it has come.
+func (n *node) synchronize() {
+	var shared sync.RWMutex
+	queue := make(chan int, 100)
+	n.Lock()   // no point, because it is the handler's first
+	queue <- 0 // no point under a lock
+	n.Unlock()
+	log.New(queueWriter(queue), "", 0).Print("nor under a lock of the standard library")
+	n.tell("lock")
+	n.Lock()
+	n.tell("read")
+	n.Unlock()
+	shared.RLock()
+	queue <- 0
+	shared.RUnlock()
+	n.tell("write")
+	shared.Lock()
+	n.tell("select")
+	shared.Unlock()
+	select {
+	case queue <- 0:
+	case <-make(chan int):
+	}
+	n.tell("loop")
+	for range 10 {
+		queue <- 0
+	}
+	n.tell("end")
+}
+
+type queueWriter chan int
+
+func (queue queueWriter) Write(text []byte) (int, error) {
+	queue <- 0
+	return len(text), nil
+}
+
+func (n *node) misuse(part string) {
+	defer func() { _ = recover() }()
+	switch part {
+	case "encode":
+		n.Send("n2", "Vote", func() {})
+	case "decode":
+		lockstep.Message{Method: "Vote", Body: []byte("true")}.Decode(new(int))
+	case "dispatch":
+		lockstep.Message{Method: "Vote"}.Dispatch(n)
+	case "receiver":
+		n.Send("n9", "Vote", 0)
+	case "set":
+		n.Disk.Set("log", func() {})
+	case "get":
+		n.Disk.Set("log", true)
+		n.Disk.Get("log", new(int))
+	}
+}
+
 func main() {
 	lockstep.Raft[*node]{
 		Create: func(world *lockstep.RaftWorld) *node { return &node{RaftWorld: world} },
 		Deliver: func(n *node, m lockstep.Message) any {
 			go n.tell("after ", m.Method)
 			n.tell(m.Method)
-			return nil
+			return m.Method
 		},
 		Submit:      (*node).submit,
 		Query:       func(*node) (string, bool) { return "c1", true },
@@ -82,7 +166,7 @@ func main() {
 		Read: func(n *node) lockstep.RaftState {
 			n.Lock()
 			defer n.Unlock()
-			return lockstep.RaftState{Role: "follower"}
+			return n.state
 		},
 	}.Serve()
 }
