@@ -6,8 +6,9 @@ import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster, Event, Message } from './cluster.ts';
 import { Dice, FaultInjector } from './faults.ts';
-import { HOOKS, isFork, isUpToDate } from './nodes.ts';
+import { HOOKS } from './nodes.ts';
 import type { Step } from './schedule.ts';
+import { isFork, isUpToDate } from './view.ts';
 
 /** Each run draws one of the weights of each move, as in swarm testing. A move with the name of a hook needs that hook, and `pause` needs storage that pauses. */
 const MOVES = {
@@ -43,15 +44,14 @@ export class Adversary extends Dice {
   private readonly cluster: Cluster;
   private readonly faults: FaultInjector;
   private readonly names: readonly string[];
-  private readonly moves: Move[] = [];
+  private readonly moves: Move[];
 
   constructor(cluster: Cluster, random: Random) {
     super(random);
     this.cluster = cluster;
     this.names = cluster.setup.names;
     const missing: readonly string[] = [...HOOKS, 'pause' as const].filter((hook) => !cluster.supports(hook));
-    let move: Move;
-    for (move in MOVES) if (!missing.includes(move)) this.moves.push(...Array<Move>(this.pick(MOVES[move])).fill(move));
+    this.moves = this.weighted(MOVES, (move) => !missing.includes(move));
     // A change of members is most dangerous while only some nodes know of the one before.
     const isChanging = new Set(this.names.map((name) => cluster.view(name).members.join())).size > 1;
     if (isChanging && cluster.supports('reconfigure')) this.moves.push('reconfigure', 'depose', 'depose', 'depose');
@@ -69,6 +69,12 @@ export class Adversary extends Dice {
       if (this.chance(70) || cluster.events.length >= end) yield* this.faults.endPauses();
       if (cluster.warnings.has('OnlyCompleteLogsCanWin') && this.chance(70)) yield* this.electIncomplete();
     }
+  }
+
+  /** Like `play`, for a run that has just broken a rule of the second level. */
+  *exploit(steps: number): Waiting<void> {
+    if (this.cluster.warnings.has('OnlyCompleteLogsCanWin')) yield* this.electIncomplete();
+    if (this.chance(50)) yield* this.play(steps);
   }
 
   /** Stops as soon as the node leads, so that nobody has its entries yet. */

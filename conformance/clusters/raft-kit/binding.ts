@@ -30,9 +30,14 @@ export interface RaftOptions {
    * If it is not set, a violation that needs an overlap is only a warning.
    */
   readonly overlaps?: boolean | undefined;
+  /**
+   * Whether the nodes' own timers must bring progress and keep a leader, when all run on one clock (`RecoversInTime` and `LeaderStays`).
+   * If it is not set, a violation of these rules is only a warning.
+   */
+  readonly sharedClock?: boolean | undefined;
   /** The sizes of the clusters. The default is 3, 4 and 5. */
   readonly nodes?: readonly number[] | undefined;
-  /** The number of schedules to generate. */
+  /** The number of planned schedules to generate. The long schedules are added in proportion. */
   readonly runs?: number | undefined;
   /** Schedules from earlier reports, which run first. */
   readonly schedules?: readonly string[] | undefined;
@@ -49,6 +54,7 @@ export interface Kit {
   readonly faults: Faults;
   /** Set if the binding does not say whether its handlers can overlap. */
   readonly warnsOfOverlaps?: boolean;
+  readonly sharedClock?: boolean | undefined;
   readonly sizes: readonly number[];
   readonly schedules: readonly Schedule[];
   readonly isChild: boolean;
@@ -89,6 +95,7 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
       overlaps: options.overlaps ?? true,
     },
     warnsOfOverlaps,
+    sharedClock: options.sharedClock,
     sizes: options.nodes ?? SIZES,
     schedules: (options.schedules ?? []).map(parseSchedule),
     isChild,
@@ -129,6 +136,7 @@ const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   duplicates: oneOf(true, false),
   restarts: oneOf(true, false),
   overlaps: oneOf(true, false),
+  sharedClock: oneOf(true, false),
   nodes: [`a list of numbers from 2 to ${MAX_NODES}`, (x) => Array.isArray(x) && x.length > 0 && x.every(isSize)],
   runs: ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0],
   schedules: STRINGS,

@@ -1,12 +1,12 @@
 /** One run of a cluster: the user's nodes, the network between them, and the rules that each step has broken. */
 import { TlaError } from '../../checker/index.ts';
-import type { Failure, Waiting } from '../../runner/index.ts';
-import { getOrCompute } from '../../support/index.ts';
+import type { Failure, Fields, Waiting } from '../../runner/index.ts';
 import { Clients, isRead } from './clients.ts';
-import type { Judge, Observation } from './judge.ts';
-import { type Answer, type Entry, type Feature, type Input, type Nodes, type Output, type View, viewOf } from './nodes.ts';
-import { isStepRule, type RaftRule } from './rules.ts';
+import { Monitor, type Observation } from './monitor.ts';
+import type { Answer, Feature, Input, Nodes, Output } from './nodes.ts';
+import { isStepRule, PROPERTIES, type RaftRule, WITHOUT_LOGS } from './rules.ts';
 import { hasOverlap, type Step } from './schedule.ts';
+import { type Entry, isUpToDate, UNSTARTED, type View, ViewReader } from './view.ts';
 
 export interface Faults {
   readonly isOrdered: boolean;
@@ -44,17 +44,23 @@ export interface Event {
   readonly replicated: number;
 }
 
-/** A step's `hold` if it had an effect, and what clients were told. */
-type Performed = Pick<Step, 'hold'> & Pick<Event, 'answers'>;
+/** A formula of the specification that the cluster must reach after the faults, and its value after so many observations. */
+export interface Goal {
+  readonly name: 'AllHaveCommitted' | 'AllHaveApplied' | 'HandoverEnds';
+  readonly nodes: readonly string[];
+  readonly commands: readonly string[];
+  readonly holds: boolean;
+  readonly observed: number;
+}
 
 export interface Setup {
   readonly names: readonly string[];
   readonly nodes: Nodes;
-  readonly judge: Judge;
   readonly faults: Faults;
   /** What the nodes have shown that they can do, in any run. */
   readonly features: Set<Feature>;
-  readonly isAudited: boolean;
+  /** The nodes' election timeout in milliseconds, roughly. */
+  readonly timeout: number;
   /** Whether an error of the binding after an overlap fails only its step, and not the whole check. */
   readonly excusesOverlaps: boolean;
   /** Whether the run ends when this rule is broken. */
@@ -68,18 +74,26 @@ const MAX_TICKS = 1000;
 /** A lone voter could append, commit and compact an entry in one step, and the kit would never see the entry. */
 const MIN_VOTERS = 2;
 
-const UNSTARTED: View = { term: 0, state: 'Follower', log: [], commitIndex: 0, snapshotIndex: 0, applied: undefined, members: [[]] };
+const NONE: readonly never[] = [];
 
 /** What the kit knows about one node. */
 class Tracked {
   view: View = UNSTARTED;
   /** The JSON from which `view` was made. */
-  text = '';
+  variables: Fields | undefined;
   /** The last view outside a pause. Only this view is judged, because a paused node may be half updated. */
   settled: View = UNSTARTED;
   replicated = 0;
   paused = 0;
   isOverlapping = false;
+  nextTimer: number = Number.POSITIVE_INFINITY;
+  supports: readonly Feature[] = NONE;
+  /** The messages to this node, from each sender. */
+  readonly inboxes: ReadonlyMap<string, Message[]>;
+
+  constructor(names: readonly string[]) {
+    this.inboxes = new Map(names.map((name) => [name, []]));
+  }
 }
 
 export class Cluster {
@@ -88,8 +102,8 @@ export class Cluster {
   readonly messages: Message[] = [];
   readonly clients: Clients = new Clients();
   readonly initial: Map<string, View> = new Map();
-  /** The entry that was first reported as committed at each index. */
-  readonly committed: Entry[] = [];
+  readonly monitor: Monitor;
+  readonly committed: readonly Entry[];
   /** The number of steps after which each rule was first broken. */
   readonly broken: Map<RaftRule, number> = new Map();
   /** Like `broken`, for the second level. It steers the search, so it also has rules that a race may only seem to break. */
@@ -100,26 +114,36 @@ export class Cluster {
   healedAt: number | undefined;
   /** The nodes that stayed down after that. */
   down: readonly string[] = [];
+  /** The number of commands before the faults ended. */
+  oldCommands = 0;
+  /** The last evaluation of each goal, which the specification can confirm. */
+  readonly goals: Map<Goal['name'], Goal> = new Map();
+  hasRecovered = false;
+  /** Set if a rule about time has needed too many steps. */
+  isTimingUndecided = false;
+  /** Says how a rule was broken, where the steps do not show it. */
+  readonly explanations: Map<RaftRule, string> = new Map();
+  /** Whether a step was left unfinished. The kit then misses states, so it cannot judge the second level. */
+  hasRace = false;
+  /** The most places to stall that one step has had. */
+  mostStalls = 0;
   failure: Failure | undefined;
   isOver = false;
-  private readonly tracked: Map<string, Tracked> = new Map();
-  /** The entries that a paused node has shown as committed. They may reach a snapshot before the node is judged. */
-  private committedInPause: readonly Entry[] = [];
-  private readonly links: Map<string, Message[]> = new Map();
+  private readonly tracked: ReadonlyMap<string, Tracked>;
+  private readonly reader: ViewReader;
 
   constructor(setup: Setup) {
+    const { names, features } = setup;
     this.setup = setup;
-  }
-
-  /** Whether a step was left unfinished. The kit then misses states, so it cannot judge the second level. */
-  get hasRace(): boolean {
-    return this.events.some(({ step }) => step.hold !== undefined);
+    this.monitor = new Monitor(names, this.clients.commands);
+    this.committed = this.monitor.committed;
+    this.reader = new ViewReader(names, features, this.committed);
+    this.tracked = new Map(names.map((name) => [name, new Tracked(names)]));
   }
 
   /** @throws TlaError if a node cannot be created */
   *start(): Waiting<void> {
-    const { judge, names, nodes } = this.setup;
-    judge.reset();
+    const { names, nodes } = this.setup;
     for (const name of names) {
       const output = yield* nodes.create(name, names);
       if ('error' in output) throw new TlaError('config', `The node ${name} cannot be created or read: ${output.error}`);
@@ -146,6 +170,11 @@ export class Cluster {
     return this.setup.nodes.isDue(name);
   }
 
+  /** The milliseconds until the node's next timer. */
+  nextTimer(name: string): number {
+    return this.node(name).nextTimer;
+  }
+
   /** The nodes that believe that they lead, newest term first. */
   leaders(): readonly string[] {
     return this.setup.names.filter((name) => this.view(name).state === 'Leader').sort((a, b) => this.view(b).term - this.view(a).term);
@@ -157,7 +186,7 @@ export class Cluster {
   }
 
   link(from: string, to: string): Message[] {
-    return getOrCompute(this.links, `${from}>${to}`, () => []);
+    return this.node(to).inboxes.get(from) ?? [];
   }
 
   canDeliver({ status }: Message): boolean {
@@ -167,35 +196,46 @@ export class Cluster {
   /** Takes a step, if it is possible now. */
   *take(step: Step): Waiting<Event | undefined> {
     const { node, type } = step;
-    const received = step.type === 'deliver' ? this.link(step.from, node)[step.number - 1] : undefined;
-    const input = this.isOver ? undefined : this.prepare(step, received);
-    if (input === undefined) return undefined;
+    // The rules must see the effects of a timer and of a message apart. Only a schedule that was edited or shrunk could mix them.
+    const isMixed = type !== 'wait' && (step.after ?? 0) >= this.nextTimer(node);
+    if (step.after !== undefined && (isMixed || !this.supports('time'))) return yield* this.take({ ...step, after: undefined });
+    const plain = this.isOver ? undefined : this.prepare(step);
+    if (plain === undefined) return undefined;
+    const input = step.hold === undefined ? plain : this.withHold(plain, step);
+    this.node(node).isOverlapping = input.overlaps === true;
     this.setup.onStep();
-    const { view: before, settled } = this.node(node);
-    const count = this.messages.length;
-    const { hold, answers } = yield* this.attempt(step, input);
-    const confirmed = answers.map(({ id }) => id).filter((id) => !isRead(id));
-    const { view: after, settled: view, replicated } = this.node(node);
-    const isNew = type === 'restart' || view !== settled || confirmed.length > 0;
-    const event: Event = {
-      step: hold === step.hold ? step : { ...step, hold },
-      received,
-      sent: this.messages.slice(count),
-      request: input.type === 'Submit' ? input.command : input.type === 'Query' ? input.id : undefined,
-      answers,
-      observation: isNew
-        ? { node, event: type === 'restart' ? type : 'step', view, submitted: this.clients.commands.length, confirmed }
-        : undefined,
-      before,
-      after,
-      replicated,
-    };
-    this.events.push(event);
-    if (this.failure !== undefined) this.breaks('NoExceptions');
-    else if (event.observation !== undefined) this.check(event.observation);
-    // An acknowledgement cannot contradict the earlier reads.
-    if (confirmed.length < answers.length) this.checkReads();
-    return event;
+    try {
+      for (let ticks = type === 'timer' && !this.supports('clock') ? MAX_TICKS : 1; ; ticks--) {
+        const event = this.conclude(step, input, yield* this.setup.nodes.step(node, input), ticks > 1);
+        if (event !== undefined) return event;
+      }
+    } catch (error) {
+      return this.conclude(step, input, this.excuse(error), false);
+    }
+  }
+
+  /** Takes the steps of one instant, in a single round trip if that is possible. */
+  *takeAll(steps: readonly Step[]): Waiting<readonly Event[]> {
+    const { nodes, excusesOverlaps } = this.setup;
+    const first = this.events.length;
+    if (nodes.stepAll === undefined || this.isOver || excusesOverlaps || steps.length < 2 || !steps.every(isIndependent)) {
+      for (const step of steps) yield* this.take(step);
+      return this.events.slice(first);
+    }
+    const batch = [];
+    for (const step of steps) {
+      const input = this.prepare(step);
+      if (input !== undefined) batch.push({ step, name: step.node, input });
+    }
+    const outputs = yield* nodes.stepAll(batch);
+    for (const [at, { step, input }] of batch.entries()) {
+      const output = outputs[at];
+      if (output === undefined || this.isOver) break;
+      this.setup.onStep();
+      this.node(step.node).isOverlapping = false;
+      this.conclude(step, input, output, false);
+    }
+    return this.events.slice(first);
   }
 
   /** Lets a node finish the steps in which it is held. */
@@ -211,65 +251,94 @@ export class Cluster {
     return event && later ? { ...event, after: later.after } : event;
   }
 
-  breaks(rule: RaftRule): void {
+  breaks(rule: RaftRule, explanation?: string): void {
+    if (explanation !== undefined && !this.broken.has(rule)) this.explanations.set(rule, explanation);
     if (!this.broken.has(rule)) this.broken.set(rule, this.events.length);
     this.isOver ||= rule === 'NoExceptions' || this.setup.endsAt(rule);
   }
 
   private node(name: string): Tracked {
-    return getOrCompute(this.tracked, name, () => new Tracked());
+    const node = this.tracked.get(name);
+    if (node === undefined) throw new Error(`internal: there is no node ${name}`);
+    return node;
   }
 
-  /** Code that does not expect an overlap may then show a state that the kit cannot read. */
-  private *attempt(step: Step, input: Input): Waiting<Performed> {
-    try {
-      return yield* this.perform(step, input);
-    } catch (error) {
-      if (!(error instanceof TlaError && error.errorClass === 'config')) throw error;
-      if (!this.setup.excusesOverlaps || !hasOverlap(this.events.map((event) => event.step))) throw error;
-      this.failure = { error: error.message };
-      return { hold: step.hold, answers: [] };
-    }
+  private messageOf(step: Step): Message | undefined {
+    return step.type === 'deliver' ? this.link(step.from, step.node)[step.number - 1] : undefined;
   }
 
-  /** Runs the node's code. */
-  private *perform({ node, type, hold }: Step, input: Input): Waiting<Performed> {
-    const { names, nodes } = this.setup;
-    const before = this.view(node);
-    const count = this.messages.length;
-    const position = this.events.length;
-    const overlaps = hold === 'overlap' && this.setup.faults.overlaps;
+  /** Code that does not expect an overlap may then show a state that the kit cannot read. @throws any other error */
+  private excuse(error: unknown): Failure {
+    if (!(error instanceof TlaError && error.errorClass === 'config')) throw error;
+    if (!this.setup.excusesOverlaps || !hasOverlap(this.events.map((event) => event.step))) throw error;
+    return { error: error.message };
+  }
+
+  private withHold(input: Input, { node, hold }: Step): Input {
+    if (hold === 'overlap') return this.setup.faults.overlaps ? { ...input, overlaps: true } : input;
     // Only one node pauses at a time, so that every majority has a node that is judged.
-    const pause = typeof hold === 'number' && names.every((name) => name === node || this.node(name).paused === 0) ? hold : undefined;
-    this.node(node).isOverlapping = overlaps;
-    for (let ticks = type === 'timer' && !this.supports('clock') ? MAX_TICKS : 1; ticks > 0; ticks--) {
-      const output = yield* nodes.step(node, overlaps ? { ...input, overlaps } : pause ? { ...input, pause } : input);
-      if ('error' in output) {
-        this.failure = output;
-        return { hold, answers: [] };
-      }
-      this.absorb(node, output, position);
-      const answers = output.status.answers.filter((answer) => this.clients.hear(answer, position));
-      const isHeld = overlaps || (pause !== undefined && output.status.pauses >= pause && output.status.paused > 0);
-      if (isHeld || answers.length > 0 || this.view(node) !== before || this.messages.length > count)
-        return { hold: isHeld ? hold : undefined, answers };
-    }
-    return { answers: [] };
+    if (this.setup.names.some((name) => name !== node && this.node(name).paused > 0)) return input;
+    if (typeof hold === 'number') return { ...input, pause: hold };
+    return this.supports('stall') ? { ...input, ...hold } : input;
+  }
+
+  /** Records and judges what a node has done. @param mayRepeat whether to return undefined if it has done nothing */
+  private conclude(step: Step, input: Input, output: Output | Failure, mayRepeat: boolean): Event | undefined {
+    const { node, type } = step;
+    const tracked = this.node(node);
+    const { view: before, settled } = tracked;
+    const position = this.events.length;
+    const isFailure = 'error' in output;
+    const sent = isFailure ? NONE : this.absorb(node, output, position);
+    const heard = isFailure ? NONE : output.status.answers;
+    const answers = heard.length === 0 ? NONE : heard.filter((answer) => this.clients.hear(answer, position));
+    const misapplied = isFailure ? undefined : output.status.misapplied;
+    const isHeld = step.hold !== undefined && (isFailure || isLeftUnfinished(input, output));
+    const isSilent = !isFailure && !isHeld && misapplied === undefined && sent.length + answers.length === 0;
+    if (mayRepeat && isSilent && tracked.view === before) return undefined;
+
+    const confirmed = answers.length === 0 ? NONE : answers.map(({ id }) => id).filter((id) => !isRead(id));
+    const { view: after, settled: view, replicated } = tracked;
+    const isNew = type === 'restart' || view !== settled || confirmed.length > 0;
+    const event: Event = {
+      step: isHeld || step.hold === undefined ? step : { ...step, hold: undefined },
+      received: this.messageOf(step),
+      sent,
+      request: input.type === 'Submit' ? input.command : input.type === 'Query' ? input.id : undefined,
+      answers,
+      observation: isNew
+        ? { node, event: type === 'restart' ? type : 'step', view, submitted: this.clients.commands.length, confirmed }
+        : undefined,
+      before,
+      after,
+      replicated,
+    };
+    this.events.push(event);
+    this.hasRace ||= isHeld;
+
+    if (misapplied !== undefined) this.breaks('AppliesInOrder', `The state machine of ${node}: ${misapplied}`);
+    if (isFailure) {
+      this.failure = output;
+      this.breaks('NoExceptions');
+    } else if (event.observation !== undefined) this.check(event.observation);
+    // An acknowledgement cannot contradict the earlier reads.
+    if (confirmed.length < answers.length) this.checkReads();
+    return event;
   }
 
   /** Updates the network and the clients for a step. @returns undefined if the step is not possible */
-  private prepare(step: Step, received: Message | undefined): Input | undefined {
+  private prepare(step: Step): Input | undefined {
     const { faults, names } = this.setup;
-    const { type, node } = step;
+    const { type, node, after } = step;
     const { view, paused, isOverlapping } = this.node(node);
     // An overlapping message may depose the leader first.
     const leads = view.state === 'Leader' && !isOverlapping;
-    const [voters] = view.members;
+    const voters = view.members[0];
     switch (type) {
       case 'timer':
         return { type: 'Tick' };
       case 'wait':
-        return this.isDue(node) || isOverlapping ? { type: 'Wait' } : undefined;
+        return after !== undefined || this.isDue(node) || isOverlapping ? { type: 'Wait', after } : undefined;
       case 'resume':
         return paused > 0 ? { type: 'Resume' } : undefined;
       case 'submit':
@@ -294,26 +363,32 @@ export class Cluster {
         if (!faults.restarts) return undefined;
         if (faults.isOrdered) for (const from of names) lose(this.link(from, node));
         return { type: 'Restart' };
-      case 'deliver':
+      case 'deliver': {
+        const received = this.messageOf(step);
         if (received === undefined || !this.canDeliver(received)) return undefined;
         received.status = 'delivered';
         if (faults.isOrdered) lose(this.link(received.from, node).slice(0, received.number));
-        return { type: 'Deliver', from: received.from, message: received.body };
+        return { type: 'Deliver', from: received.from, message: received.body, after };
+      }
     }
   }
 
-  private absorb(name: string, output: Output, cause: number): void {
+  private absorb(name: string, output: Output, cause: number): readonly Message[] {
     const { names, features } = this.setup;
-    const { status, sent = [] } = output;
-    for (const feature of status.supports) features.add(feature);
+    const { status, sent = NONE } = output;
+    const node = this.node(name);
+    if (status.supports !== node.supports) for (const feature of status.supports) features.add(feature);
     if (status.pauses > 0) features.add('pause');
-    this.node(name).paused = status.paused;
+    node.supports = status.supports;
+    node.paused = status.paused;
+    node.nextTimer = status.next ?? Number.POSITIVE_INFINITY;
+    this.mostStalls = Math.max(this.mostStalls, status.stalls ?? 0);
     try {
-      this.updateView(name, output);
+      this.updateView(node, output.variables);
     } catch (error) {
       if (status.paused === 0 || !(error instanceof TlaError)) throw error;
     }
-    for (const { to, message: body } of sent) {
+    return sent.map(({ to, message: body }) => {
       if (!names.includes(to))
         throw new TlaError('config', `${name} sends a message to ${JSON.stringify(to)}, but the nodes are ${names.join(', ')}`);
       const link = this.link(name, to);
@@ -324,38 +399,46 @@ export class Cluster {
         number: link.length + 1,
         body,
         cause,
-        sender: this.view(name),
+        sender: node.view,
         status: 'sent',
       };
       link.push(message);
       this.messages.push(message);
-    }
+      return message;
+    });
   }
 
-  private updateView(name: string, output: Output): void {
-    const node = this.node(name);
-    const text = JSON.stringify(output.variables);
+  private updateView(node: Tracked, variables: Fields): void {
+    if (node.paused > 0 && variables.term === undefined) return;
     const { log } = node.view;
-    if (text !== node.text) {
-      // A node may commit and compact an entry in one step, or start from a snapshot.
-      const compacted = (at: number): Entry => this.committed[at] ?? this.committedInPause[at] ?? log[at] ?? { term: 0, value: 'snapshot' };
-      node.view = viewOf(output, this.setup.names, compacted);
-      node.text = text;
-    }
+    if (variables !== node.variables) node.view = this.reader.read(variables, node.view, this.hasRace ? this.newestLog(node) : log);
+    node.variables = variables;
+    if (node.paused > 0) return;
+
     const { view } = node;
-    if (node.paused > 0) {
-      if (view.commitIndex >= this.committedInPause.length) this.committedInPause = view.log.slice(0, view.commitIndex);
-      return;
-    }
     node.settled = view;
-    this.committed.push(...view.log.slice(this.committed.length, view.commitIndex));
-    const leader = view.log.length > log.length ? this.leaders().find((one) => this.view(one).term === view.term) : undefined;
-    if (leader !== undefined && leader !== name) this.node(leader).replicated = Math.max(view.log.length, this.replicated(leader));
+    if (view.log.length <= log.length || view.state === 'Leader') return;
+    for (const leader of this.tracked.values())
+      if (leader.view.state === 'Leader' && leader.view.term === view.term)
+        leader.replicated = Math.max(view.log.length, leader.replicated);
+  }
+
+  /**
+   * Within one pause, a leader may commit entries, compact them and send its snapshot, all unseen. But only one node pauses at a time, so
+   * some other node has shown these entries. By the election restriction, the most up-to-date log then has them too.
+   */
+  private newestLog(node: Tracked): readonly Entry[] {
+    let newest = node.settled;
+    for (const { settled } of this.tracked.values()) if (!isUpToDate(newest, settled)) newest = settled;
+    return newest.log;
   }
 
   private check(observation: Observation): void {
-    const { judge, names, isAudited } = this.setup;
-    for (const rule of judge.observe(observation, this.clients.commands, isAudited)) {
+    const { names } = this.setup;
+    const broken = this.monitor.observe(observation);
+    if (broken.length === 0) return;
+    for (const rule of this.supports('hiddenLog') ? WITHOUT_LOGS : PROPERTIES) {
+      if (!broken.includes(rule)) continue;
       if (!this.hasRace || !isStepRule(rule)) this.breaks(rule);
       const isWarning = this.hasRace ? rule === 'OnlyCompleteLogsCanWin' && !names.some((name) => this.isHeld(name)) : isStepRule(rule);
       if (isWarning && !this.warnings.has(rule)) this.warnings.set(rule, this.events.length);
@@ -367,6 +450,16 @@ export class Cluster {
     if (verdict === 'violation') this.breaks('ReadsAreLinearizable');
     this.hasUncheckedReads ||= verdict === 'incomplete';
   }
+}
+
+/** Whether the step's input can be made before the steps ahead of it have run. */
+function isIndependent({ type, hold, after }: Step): boolean {
+  return hold === undefined && (type === 'deliver' || (type === 'wait' && after !== undefined));
+}
+
+function isLeftUnfinished({ overlaps, pause, stall }: Input, { status: { pauses, stalls = 0, paused } }: Output): boolean {
+  const isReached = (pause !== undefined && pauses >= pause) || (stall !== undefined && stalls >= stall);
+  return overlaps === true || (isReached && paused > 0);
 }
 
 function lose(messages: readonly Message[]): void {

@@ -1,5 +1,6 @@
 /** A key-value store in memory, which loses in a crash what was not synced. */
 import { typedAs } from '../../runner/index.ts';
+import { copyOf } from './copy.ts';
 
 export interface RaftDisk {
   /** Returns a copy of the newest value, even if it is not synced. */
@@ -22,9 +23,9 @@ export function diskOf(durable: Map<string, unknown>, pause: () => Promise<void>
     unsynced.push(change);
   };
   return {
-    get: (key) => typedAs(structuredClone(current.get(key))),
+    get: (key) => typedAs(copyOf(current.get(key), structuredClone)),
     set(key, value) {
-      const copy = structuredClone(value);
+      const copy = copyOf(value, structuredClone);
       write((content) => content.set(key, copy));
     },
     delete: (key) => write((content) => content.delete(key)),

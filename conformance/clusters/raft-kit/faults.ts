@@ -17,6 +17,14 @@ export class Dice {
     return item;
   }
 
+  /** Draws one of the weights of each available choice, and lists the choice that many times. */
+  weighted<T extends string>(weights: Readonly<Record<T, readonly number[]>>, isAvailable: (choice: T) => boolean): T[] {
+    const choices: T[] = [];
+    for (const choice in weights)
+      for (let left = isAvailable(choice) ? this.pick(weights[choice]) : 0; left > 0; left--) choices.push(choice);
+    return choices;
+  }
+
   chance(percent: number): boolean {
     return this.random.below(100) < percent;
   }
@@ -27,6 +35,7 @@ const EXCHANGE = 30;
 
 /** Which pause of a step to hold. Most steps have only one. */
 const PAUSES: readonly number[] = [1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 4];
+const MAX_STALL = 12;
 
 export class FaultInjector extends Dice {
   /** The chances, in percent, of each fault at a delivery within a plan. */
@@ -74,7 +83,7 @@ export class FaultInjector extends Dice {
     const { cluster } = this;
     const { node } = step;
     const overlaps = step.type === 'deliver' && cluster.supports('overlap') && this.chance(cluster.supports('pause') ? 25 : 70);
-    const event = yield* cluster.take({ ...step, hold: overlaps ? 'overlap' : this.pick(PAUSES) });
+    const event = yield* cluster.take({ ...step, hold: overlaps ? 'overlap' : this.anyHold() });
     // Storage that waits for a short timer leaves the step unfinished too.
     if (event === undefined || !(cluster.isHeld(node) || cluster.isDue(node))) return event;
     const hasReplied = event.sent.length + event.answers.length > 0;
@@ -87,6 +96,13 @@ export class FaultInjector extends Dice {
     yield* cluster.finish(node);
     yield* cluster.take({ type: 'wait', node });
     return { ...event, after: cluster.view(node) };
+  }
+
+  /** Chooses where to hold a step. The earlier steps show how many places to stall it may have. */
+  anyHold(): Step['hold'] {
+    const { cluster, random } = this;
+    if (!cluster.supports('stall') || (cluster.supports('pause') && this.chance(50))) return this.pick(PAUSES);
+    return { stall: 1 + random.below(1 + random.below(Math.min(cluster.mostStalls, MAX_STALL))) };
   }
 
   /** Ends the pause that a plan has left, with or without the write. */

@@ -1,10 +1,10 @@
 /**
- * Ends the faults, and checks that the cluster then commits a new command on every node that is up. The kit does not know the nodes' timeouts,
- * so it is kinder than a real clock: only one timer fires at a time, and a leader has many rounds before another node may time out.
+ * Ends the faults, and checks that the cluster then commits a new command on every node that is up. This needs no timers in the nodes,
+ * and is kinder than the shared clock of timing.ts: only one timer fires at a time, and a leader has many rounds before another node may time out.
  */
 import { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
-import type { Cluster } from './cluster.ts';
+import type { Cluster, Goal } from './cluster.ts';
 
 /** The timeouts for each node, and the leaders, after which the cluster counts as stuck. */
 const TIMEOUTS = 20;
@@ -23,18 +23,45 @@ export function hasHandedOver({ events }: Cluster, node: string | undefined): bo
   return events.some(({ step }) => step.type === 'transfer' && step.node === node);
 }
 
-export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> {
-  if (cluster.isOver) return;
-  const { judge } = cluster.setup;
-  const names = cluster.setup.names.filter((name) => !down.includes(name));
-  const random = new Random(1);
-  const oldCommands = cluster.clients.commands.length;
-  const heartbeats = HEARTBEATS + 2 * Math.max(...names.map((name) => cluster.view(name).log.length));
-  let next = cluster.messages.length;
-  let leaders = 0;
+/** @returns the nodes that are up */
+export function* endFaults(cluster: Cluster, down: readonly string[]): Waiting<readonly string[]> {
   cluster.healedAt = cluster.events.length;
+  cluster.oldCommands = cluster.clients.commands.length;
   cluster.down = down;
   for (const name of cluster.setup.names) yield* cluster.finish(name);
+  return cluster.setup.names.filter((name) => !down.includes(name));
+}
+
+function reaches(cluster: Cluster, name: Goal['name'], nodes: readonly string[]): boolean {
+  const commands = cluster.clients.commands.slice(cluster.oldCommands);
+  const holds = nodes.every((node) => {
+    const { applied = [], log, commitIndex, state } = cluster.view(node);
+    if (name === 'AllHaveApplied') return commands.some((command) => applied.includes(command));
+    if (name === 'AllHaveCommitted') return log.some(({ value }, at) => at < commitIndex && commands.includes(value));
+    return state !== 'Leader' || log.some(({ value }) => commands.includes(value));
+  });
+  cluster.goals.set(name, { name, nodes, commands, holds, observed: cluster.monitor.observations.length });
+  return holds;
+}
+
+/** Whether every running voter has a command from after the faults. */
+export function hasRecovered(cluster: Cluster): boolean {
+  const names = cluster.setup.names.filter((name) => !cluster.down.includes(name));
+  // A node that has been removed gets no entries.
+  const newest = names.map((name) => cluster.view(name)).reduce((a, b) => (b.commitIndex > a.commitIndex ? b : a));
+  const voters = names.filter((name) => newest.members[0].includes(name));
+  const applies = voters.every((name) => cluster.view(name).applied !== undefined);
+  return !cluster.isOver && voters.length > 0 && reaches(cluster, applies ? 'AllHaveApplied' : 'AllHaveCommitted', voters);
+}
+
+export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> {
+  if (cluster.isOver) return;
+  let next = cluster.messages.length;
+  let leaders = 0;
+  const names = yield* endFaults(cluster, down);
+  const random = new Random(1);
+  const unseen = cluster.supports('hiddenLog') ? cluster.oldCommands : 0;
+  const heartbeats = HEARTBEATS + 2 * Math.max(unseen, ...names.map((name) => cluster.view(name).log.length));
 
   function* round(type: 'timer' | 'submit', node: string): Waiting<void> {
     // Waiting helps code that batches its messages, and harms code with very short timeouts.
@@ -48,19 +75,15 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
     }
   }
 
-  const commands = (): readonly string[] => cluster.clients.commands.slice(oldCommands);
   const isDone = (): boolean => {
-    // A node that has been removed gets no entries.
-    const newest = names.map((name) => cluster.view(name)).reduce((a, b) => (b.commitIndex > a.commitIndex ? b : a));
-    const voters = names.filter((name) => newest.members[0].includes(name));
-    const applies = voters.every((name) => cluster.view(name).applied !== undefined);
-    return cluster.isOver || (voters.length > 0 && judge.holds(applies ? 'AllHaveApplied' : 'AllHaveCommitted', voters, commands()));
+    cluster.hasRecovered = hasRecovered(cluster);
+    return cluster.isOver || cluster.hasRecovered;
   };
 
   /** On a real clock, the heartbeats of a leader that refuses all commands would prevent the election that cures it. */
   function* awaitHandover(leader: string): Waiting<void> {
     for (let beat = 0; beat < HANDOVER_ROUNDS; beat++) {
-      if (cluster.isOver || judge.holds('HandoverEnds', [leader], commands())) return;
+      if (cluster.isOver || reaches(cluster, 'HandoverEnds', [leader])) return;
       yield* round(beat % HEARTBEATS_PER_COMMAND === 0 ? 'submit' : 'timer', leader);
     }
     const { term, members } = cluster.view(leader);

@@ -1,15 +1,15 @@
 /** Runs JavaScript nodes in this thread, each with a virtual clock of its own. */
-import { deserialize, serialize } from 'node:v8';
 import { Random, TlaError } from '../../checker/index.ts';
-import { type Failure, type Fields, requireFields, toJson, typedAs, type Waiting } from '../../runner/index.ts';
+import { type Failure, type Fields, typedAs, type Waiting } from '../../runner/index.ts';
 import { Clock, Tracker, Work } from '../../runner/index-node.ts';
 import { isAnyError, isAnyPromise, messageOf } from '../../support/index.ts';
 import type { RaftAdapter, RaftWorld } from './adapter.ts';
+import { copyOf, variablesOf } from './copy.ts';
 import { diskOf } from './disk.ts';
 import { type Answer, answerOf, type Feature, HOOKS, type Input, type Nodes, type Output } from './nodes.ts';
 
 interface Envelope {
-  readonly bytes: Buffer;
+  readonly body: unknown;
   /** The id of a call, in its request and in its reply. */
   readonly request?: number;
   readonly reply?: number;
@@ -36,8 +36,16 @@ interface Life<N> {
 const CALL_TIMEOUT_MS = 1000;
 const WAIT_MS = 10;
 
-function hasDueTimer<N>({ clock }: Life<N>): boolean {
-  return [...clock.timers.values()].some((timer) => timer.due <= clock.now + WAIT_MS);
+/** The milliseconds until a clock's next timer. */
+function nextTimer(clock: Clock): number {
+  let due = Number.POSITIVE_INFINITY;
+  for (const timer of clock.timers.values()) due = Math.min(due, timer.due);
+  return due - clock.now;
+}
+
+function fireTimer(clock: Clock): void {
+  const [timer] = clock.pending();
+  if (timer !== undefined) clock.fire(timer);
 }
 
 function looksLikeBug(error: unknown): error is Error {
@@ -52,11 +60,12 @@ export class InProcessNodes<N, M> implements Nodes {
   private readonly seconds: number;
   private readonly tracker: Tracker = new Tracker();
   private readonly lives: Map<string, Life<N>> = new Map();
-  private readonly supports: Feature[];
+  private supports: readonly Feature[];
   private readonly excusesOverlaps: boolean;
   /** The nodes whose teardown may fail, because an overlap that they did not expect may have left work unfinished. */
   private readonly excused: WeakSet<Life<N>> = new WeakSet();
   private calls = 0;
+  private transportError: TlaError | undefined;
   /** The pauses of the current step so far, and the number of the pause to hold. */
   private pauses = { reached: 0, held: 0 };
 
@@ -64,7 +73,7 @@ export class InProcessNodes<N, M> implements Nodes {
     this.excusesOverlaps = excusesOverlaps;
     this.adapter = adapter;
     this.seconds = seconds;
-    this.supports = HOOKS.filter((hook) => adapter[hook]);
+    this.supports = [...HOOKS.filter((hook) => adapter[hook]), ...(adapter.tick ? [] : ['time' as const])];
   }
 
   get refusal(): string | undefined {
@@ -88,11 +97,11 @@ export class InProcessNodes<N, M> implements Nodes {
 
   isDue(name: string): boolean {
     const life = this.lives.get(name);
-    return life !== undefined && hasDueTimer(life);
+    return life !== undefined && nextTimer(life.clock) <= WAIT_MS;
   }
 
   content(message: unknown): unknown {
-    return deserialize(typedAs<Envelope>(message).bytes);
+    return typedAs<Envelope>(message).body;
   }
 
   *close(): Waiting<void> {
@@ -139,10 +148,10 @@ export class InProcessNodes<N, M> implements Nodes {
       pause,
       disk: diskOf(durable, pause),
       peers: names.filter((peer) => peer !== name),
-      send: (to, message) => void parts.outbox.push({ to, message: { bytes: bytesOf(message) } }),
+      send: (to, message) => void parts.outbox.push({ to, message: { body: this.copied(message) } }),
       call: (to, request) => {
         const id = ++this.calls;
-        parts.outbox.push({ to, message: { bytes: bytesOf(request), request: id } });
+        parts.outbox.push({ to, message: { body: this.copied(request), request: id } });
         return new Promise((resolve, reject) => {
           const timer = clock.set(() => reject(new Error(`the call from ${name} to ${to} got no reply`)), CALL_TIMEOUT_MS);
           parts.calls.set(id, (reply) => {
@@ -160,27 +169,56 @@ export class InProcessNodes<N, M> implements Nodes {
   private *act(name: string, input: Input): Waiting<Life<N>> {
     const life = this.lives.get(name);
     if (life === undefined) throw new Error(`internal: there is no node ${name}`);
-    const { node, names, work } = life;
+    const { node, names, work, clock } = life;
     if (input.type === 'Restart') {
-      const clock = new Clock(life.clock.random);
-      clock.now = life.clock.now + 1;
-      return yield* this.begin(name, names, clock, new Map(life.durable), (world) =>
+      const newClock = new Clock(clock.random);
+      newClock.now = clock.now + 1;
+      return yield* this.begin(name, names, newClock, new Map(life.durable), (world) =>
         this.adapter.restart ? this.adapter.restart(node, world) : node,
       );
     }
-    life.overlapping.push(input);
-    if (input.overlaps && this.excusesOverlaps) this.excused.add(life);
-    if (input.overlaps) return life;
-    for (const next of life.overlapping.splice(0)) {
-      // A handler may wait for later messages, so its promise is not awaited.
-      const result = this.tracker.run(work, () => this.handle(life, next));
-      if (isAnyPromise(result))
-        result.catch((error: unknown) => {
-          work.failure ??= { error };
-        });
+    if (input.overlaps) {
+      life.overlapping.push(input);
+      if (this.excusesOverlaps) this.excused.add(life);
+      return life;
     }
-    yield* this.settle(work);
+    if (life.overlapping.length > 0) for (const earlier of life.overlapping.splice(0)) this.start(life, earlier);
+    if (input.after !== undefined) {
+      const end = clock.now + input.after;
+      while (clock.now + nextTimer(clock) <= end) {
+        this.tracker.run(work, () => fireTimer(clock));
+        if (!this.isIdle(work)) yield* this.settle(work);
+      }
+      clock.now = end;
+    }
+    this.start(life, input);
+    if (!this.isIdle(work)) yield* this.settle(work);
     return life;
+  }
+
+  /** A handler may wait for later messages, so its promise is not awaited. */
+  private start(life: Life<N>, input: Handled): void {
+    const result = this.tracker.run(life.work, () => this.handle(life, input));
+    if (result === undefined || !isAnyPromise(result)) return;
+    result.catch((error: unknown) => {
+      life.work.failure ??= { error };
+    });
+  }
+
+  /** Most Rafts catch the errors of their transport, so this one is also kept for the end of the step. */
+  private copied(message: unknown): unknown {
+    try {
+      return copyOf(message);
+    } catch (error) {
+      this.transportError = new TlaError('config', `A message must be data, without functions or promises: ${messageOf(error)}`);
+      throw this.transportError;
+    }
+  }
+
+  private throwTransportError(): void {
+    const { transportError } = this;
+    this.transportError = undefined;
+    if (transportError !== undefined) throw transportError;
   }
 
   /** Calls a hook that may refuse. Its promise may reject with any error, because `fetch` reports a network failure as a TypeError. */
@@ -225,21 +263,21 @@ export class InProcessNodes<N, M> implements Nodes {
       case 'Resume':
         return paused.shift()?.();
       case 'Wait':
-        return clock.advance(WAIT_MS);
-      case 'Tick': {
-        const [timer] = clock.pending();
-        return adapter.tick ? adapter.tick(node) : timer && clock.fire(timer);
-      }
+        return input.after === undefined ? clock.advance(WAIT_MS) : undefined;
+      case 'Tick':
+        return adapter.tick ? adapter.tick(node) : fireTimer(clock);
       case 'Deliver': {
-        const { bytes, request, reply }: Envelope = typedAs(input.message);
-        // A Buffer in the message would otherwise share its memory with later duplicates.
-        const message = deserialize(Buffer.from(bytes));
+        const { body, request, reply }: Envelope = typedAs(input.message);
+        // The node may change the message, which a duplicate or a report must not show.
+        const message: M = typedAs(copyOf(body));
         if (reply !== undefined) return calls.get(reply)?.(message);
         const result = adapter.deliver(node, message, input.from);
         // Only async handlers can overlap.
-        if (work.hasTasks && !this.supports.includes('overlap')) this.supports.push('overlap');
+        if (work.hasTasks && !this.supports.includes('overlap')) this.supports = [...this.supports, 'overlap'];
         if (request === undefined) return result;
-        return Promise.resolve(result).then((value) => outbox.push({ to: input.from, message: { bytes: bytesOf(value), reply: request } }));
+        return Promise.resolve(result).then((value) =>
+          outbox.push({ to: input.from, message: { body: this.copied(value), reply: request } }),
+        );
       }
     }
   }
@@ -250,29 +288,29 @@ export class InProcessNodes<N, M> implements Nodes {
       const pauses = this.pauses.reached;
       // `read` may use the storage, and must not be held.
       this.pauses.held = 0;
-      const variables = yield* this.read(life);
-      const { outbox, answers, paused } = life;
-      const due = hasDueTimer(life);
+      const { node, work, outbox, answers, paused } = life;
+      const variables =
+        paused.length > 0 ? yield* this.readInPause(life) : variablesOf(yield* this.finish(work, 'read', () => this.adapter.read(node)));
+      this.throwTransportError();
+      const next = Math.max(1, nextTimer(life.clock));
       return {
         variables,
         sent: outbox.splice(0),
-        status: { supports: this.supports, answers: answers.splice(0), pauses, paused: paused.length, due },
+        status: { supports: this.supports, answers: answers.splice(0), pauses, paused: paused.length, due: next <= WAIT_MS, next },
       };
     } catch (error) {
       this.pauses.held = 0;
+      this.throwTransportError();
       if (error instanceof TlaError) throw error;
       return { error: messageOf(error), cause: error };
     }
   }
 
-  private *read({ node, work, paused }: Life<N>): Waiting<Fields> {
-    const where = 'The result of `read`';
-    const fieldsOf = (state: unknown): Fields => requireFields(toJson(state, where), where);
-    if (paused.length === 0) return fieldsOf(yield* this.finish(work, 'read', () => this.adapter.read(node)));
-    // During a pause, `read` may wait for a lock, or fail on a half-updated state.
+  /** During a pause, `read` may wait for a lock, or fail on a half-updated state. */
+  private *readInPause({ node, work }: Life<N>): Waiting<Fields> {
     let fields: Fields = {};
     const attempt = async (): Promise<void> => {
-      fields = fieldsOf(await this.adapter.read(node));
+      fields = variablesOf(await this.adapter.read(node));
     };
     this.tracker.run(work, attempt).catch(() => {});
     yield* this.settle(work);
@@ -294,9 +332,14 @@ export class InProcessNodes<N, M> implements Nodes {
       );
       yield* this.tracker.drain(work, this.seconds, () => result === undefined && work.failure === undefined);
     }
-    yield* this.settle(work);
+    if (!this.isIdle(work)) yield* this.settle(work);
     if (result !== undefined) return result.value;
     throw new TlaError('config', `${what} did not return within ${this.seconds} s. It must not wait for a timer, a leader or another node`);
+  }
+
+  /** Whether `settle` has nothing to do, as after most steps of synchronous code. */
+  private isIdle(work: Work): boolean {
+    return !work.hasTasks && work.clock?.hasStep !== true && !this.tracker.hasStrayError;
   }
 
   /** Lets promises, file operations and timers without delay finish. @throws the error of a promise that nothing handles */
@@ -305,13 +348,5 @@ export class InProcessNodes<N, M> implements Nodes {
     const isBusy = work.hasTasks || tracker.run(work, () => work.clock?.step());
     if (isBusy && !(yield* tracker.drain(work, seconds, () => false))) throw new Error(`the step did not end within ${seconds} s`);
     yield* tracker.settle(work, seconds);
-  }
-}
-
-function bytesOf(message: unknown): Buffer {
-  try {
-    return serialize(message);
-  } catch (error) {
-    throw new TlaError('config', `A message must be data, without functions or promises: ${messageOf(error)}`);
   }
 }

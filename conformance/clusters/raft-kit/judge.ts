@@ -23,8 +23,10 @@ import {
 } from '../../checker/index.ts';
 import { findModule, packageRoot } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { View } from './nodes.ts';
+import type { Cluster, Goal } from './cluster.ts';
+import type { Observation } from './monitor.ts';
 import { PROPERTIES, type RaftRule } from './rules.ts';
+import type { View } from './view.ts';
 
 export const specPath = (): string => join(packageRoot(), 'spec/raft-kit/RaftService.tla');
 
@@ -60,16 +62,6 @@ export function configText(names: readonly string[], rules: readonly RaftRule[],
   ].join('\n');
 }
 
-/** The parameters of ObserveService. */
-export interface Observation {
-  readonly node: string;
-  readonly event: 'start' | 'restart' | 'step';
-  readonly view: View;
-  /** The number of commands so far. */
-  readonly submitted: number;
-  readonly confirmed: readonly string[];
-}
-
 /** Follows one cluster at a time. */
 export class Judge {
   /** The number of changes so far. Their values are never freed, so a long search replaces its judge. */
@@ -101,12 +93,23 @@ export class Judge {
     this.audit = auditOf(program, audit, false);
   }
 
-  reset(): void {
+  /** Judges a finished run. @throws Error if the specification disagrees with the search's own checks, at any step */
+  confirm({ monitor, goals, clients }: Pick<Cluster, 'monitor' | 'goals' | 'clients'>, isAudited: boolean): void {
+    const disagree = (name: string): never => {
+      throw new Error(`internal: the Raft kit's search and RaftService.tla disagree about ${name}`);
+    };
+    const firstBroken = new Map<RaftRule, Observation>();
     this.program.init();
+    for (const [position, observation] of monitor.observations.entries()) {
+      for (const rule of this.observe(observation, clients.commands.slice(0, observation.submitted), isAudited))
+        if (!firstBroken.has(rule)) firstBroken.set(rule, observation);
+      for (const goal of goals.values()) if (goal.observed === position + 1 && this.holds(goal) !== goal.holds) disagree(goal.name);
+    }
+    for (const rule of PROPERTIES) if (firstBroken.get(rule) !== monitor.firstBroken.get(rule)) disagree(rule);
   }
 
   /** Returns the rules that a change of one node breaks. @param isAudited whether the reference interpreter evaluates the rules too */
-  observe({ node, event, view, confirmed }: Observation, commands: readonly string[], isAudited: boolean): readonly RaftRule[] {
+  private observe({ node, event, view, confirmed }: Observation, commands: readonly string[], isAudited: boolean): readonly RaftRule[] {
     const { program, heap, audit, state: before } = this;
     this.observed += 1;
     loadValues(program, before);
@@ -126,10 +129,10 @@ export class Judge {
     return broken.map((rule) => rule.name);
   }
 
-  holds(goal: 'AllHaveCommitted' | 'AllHaveApplied' | 'HandoverEnds', names: readonly string[], commands: readonly string[]): boolean {
+  private holds({ name, nodes, commands }: Goal): boolean {
     const { program, heap } = this;
     loadValues(program, this.state);
-    return heap.toText(program.value(goal, this.setOf('model', names), this.setOf('str', commands))) === 'TRUE';
+    return heap.toText(program.value(name, this.setOf('model', nodes), this.setOf('str', commands))) === 'TRUE';
   }
 
   private setOf(kind: 'model' | 'str', names: readonly string[]): number {

@@ -2,8 +2,8 @@
 import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Cluster, Event } from './cluster.ts';
-import { isFork, type View } from './nodes.ts';
 import { parseSchedule, type Schedule, scheduleText } from './schedule.ts';
+import { isFork, type View } from './view.ts';
 
 interface Lead {
   /** The text takes less memory than the steps, which refer to their messages. */

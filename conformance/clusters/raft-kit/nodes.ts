@@ -82,7 +82,7 @@ export interface Status {
 }
 
 export interface Output {
-  /** The result of `read`. It may be empty while the node is paused. */
+  /** The result of `read`. It may be empty while the node is paused. If it is the same object as last time, nothing has changed. */
   readonly variables: Fields;
   readonly status: Status;
   readonly sent?: readonly { readonly to: string; readonly message?: unknown }[] | undefined;
@@ -110,55 +110,17 @@ export interface Nodes {
   close(): Waiting<void>;
 }
 
-export interface Entry {
-  readonly term: number;
-  readonly value: string;
-}
-
-/** What a node shows, as in RaftObserved.tla. The log includes the entries that a snapshot has replaced. */
-export interface View {
-  readonly term: number;
-  readonly state: 'Follower' | 'Candidate' | 'Leader';
-  readonly log: readonly Entry[];
-  readonly commitIndex: number;
-  readonly snapshotIndex: number;
-  readonly applied: readonly string[] | undefined;
-  /** The voters, followed in joint consensus by the old voters. */
-  readonly members: readonly [readonly string[], ...(readonly string[])[]];
-}
-
-/** Whether neither log is a prefix of the other. */
-export function isFork({ log: a }: View, { log: b }: View): boolean {
-  const last = Math.min(a.length, b.length) - 1;
-  return a[last]?.term !== b[last]?.term;
-}
-
-/** The election restriction: whether the candidate's log is at least as up-to-date as the voter's. */
-export function isUpToDate({ log: candidate }: View, { log: voter }: View): boolean {
-  return ((candidate.at(-1)?.term ?? 0) - (voter.at(-1)?.term ?? 0) || candidate.length - voter.length) >= 0;
-}
-
-const FIELDS: readonly string[] = ['term', 'role', 'log', 'commitIndex', 'snapshotIndex', 'applied', 'members', 'oldMembers'];
-
-/** A pre-candidate has not started a term, so it is still a follower. */
-const ROLES: ReadonlyMap<string, View['state']> = new Map([
-  ['follower', 'Follower'],
-  ['precandidate', 'Follower'],
-  ['candidate', 'Candidate'],
-  ['leader', 'Leader'],
-]);
-
 /** No schedule comes near this term or index. */
 const MAX_NUMBER = 100_000;
 
-function wrong(name: string, expected: string, found: Json | undefined): never {
+export function wrong(name: string, expected: string, found: Json | undefined): never {
   throw new TlaError(
     'config',
     `In the result of \`read\`, ${name} must be ${expected}, not ${truncate(String(JSON.stringify(found)), 200)}`,
   );
 }
 
-function natural(name: string, json: Json | undefined): number {
+export function natural(name: string, json: Json | undefined): number {
   const isNatural = typeof json === 'number' && Number.isInteger(json) && json >= 0 && json <= MAX_NUMBER;
   return isNatural ? json : wrong(name, `a whole number from 0 to ${MAX_NUMBER} (the first entry has index 1)`, json);
 }
@@ -169,26 +131,11 @@ function positive(name: string, json: Json | undefined): number | undefined {
 }
 
 /** Go encodes an empty slice as null. */
-function list(name: string, json: Json | undefined): readonly Json[] {
+export function list(name: string, json: Json | undefined): readonly Json[] {
   return json === null ? [] : isList(json) ? json : wrong(name, 'a list', json);
 }
 
-/** The order of fields must not make equal commands differ. */
-function commandText(json: Json | undefined): string {
-  if (isList(json)) return `[${json.map(commandText).join(', ')}]`;
-  if (!isFields(json)) return String(json ?? '');
-  const fields = Object.entries(json).map(([name, field]) => `${name}: ${commandText(field)}`);
-  return `{${fields.sort().join(', ')}}`;
-}
-
-/** A gap in the log is the node's bug, so it becomes an entry that no leader wrote. */
-function entryOf(json: Json): Entry {
-  if (json === null) return { term: 0, value: 'missing' };
-  if (!isFields(json)) return wrong('an entry of the log', 'an object with term and command', json);
-  return { term: natural('the term of an entry', json.term), value: commandText(json.command) || 'no-op' };
-}
-
-function namesAmong<T extends string>(name: string, json: Json | undefined, known: readonly T[]): readonly T[] {
+export function namesAmong<T extends string>(name: string, json: Json | undefined, known: readonly T[]): readonly T[] {
   const given = list(name, json ?? null);
   const found = known.filter((one) => given.includes(one));
   return found.length === new Set(given).size ? found : wrong(name, `a list of some of ${known.join(', ')}`, json);
@@ -222,29 +169,5 @@ export function statusOf(json: Json): Status {
     next: positive('kit.next', next),
     stalls: positive('kit.stalls', stalls || null),
     misapplied: misapplied ? String(misapplied) : undefined,
-  };
-}
-
-/** @param compacted gives the entry at a position that a snapshot covers @throws TlaError */
-export function viewOf({ variables, status }: Output, names: readonly string[], compacted: (position: number) => Entry): View {
-  const { term, role, log, commitIndex, snapshotIndex, applied, members, oldMembers } = variables;
-  const unknown = Object.keys(variables).find((name) => !FIELDS.includes(name));
-  if (unknown !== undefined) wrong('each field', `one of ${FIELDS.join(', ')}`, unknown);
-  const prefix = Array.from({ length: natural('snapshotIndex', snapshotIndex ?? 0) }, (_, position) => compacted(position));
-  const roleName = String(role).replace(/^state|[-_ ]/gi, '');
-  const entries = [...prefix, ...list('log', log).map(entryOf)];
-  const commands = applied === undefined ? undefined : list('applied', applied).flatMap((command) => commandText(command) || []);
-  const foreign = commands?.find((command) => !/^c\d+$/.test(command) && entries.every(({ value }) => value !== command));
-  if (foreign !== undefined) wrong('each item of applied', 'a command as it was submitted', foreign);
-  if (members === undefined && status.supports.includes('reconfigure')) wrong('members', 'the list of voters', members);
-  const old = namesAmong('oldMembers', oldMembers, names);
-  return {
-    term: natural('term', term),
-    state: ROLES.get(roleName.toLowerCase()) ?? wrong('role', `one of ${[...ROLES.keys()].join(', ')}`, role),
-    log: entries,
-    commitIndex: Math.max(prefix.length, natural('commitIndex', commitIndex)),
-    snapshotIndex: prefix.length,
-    applied: commands,
-    members: [namesAmong('members', members ?? names, names), ...(old.length === 0 ? [] : [old])],
   };
 }

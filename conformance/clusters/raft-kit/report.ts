@@ -4,11 +4,12 @@ import { alignColumns, counted, isAnyError, oneLine, truncate } from '../../supp
 import { isRead } from './clients.ts';
 import type { Cluster, Event } from './cluster.ts';
 import { definitionOf } from './judge.ts';
-import type { Nodes, View } from './nodes.ts';
+import type { Nodes } from './nodes.ts';
 import { isLiveness, type RaftRule } from './rules.ts';
 import { scheduleText, stepText } from './schedule.ts';
 import { type Found, scheduleOf } from './search.ts';
 import { eventsUpTo } from './shrink.ts';
+import type { View } from './view.ts';
 
 /** A broken rule, as `--json` prints it. */
 export interface RaftFinding {
@@ -32,6 +33,9 @@ const SHOWN_AFTER_FAULTS = 16;
 /** The rules that are not written in TLA+. */
 const STATEMENTS: Partial<Record<RaftRule, string>> = {
   NoExceptions: 'A node never throws, panics or hangs.',
+  RecoversInTime:
+    "Timing (section 5.6): once faults end and a majority is up, the nodes' own timers elect a leader, and all apply a new command.",
+  LeaderStays: 'Heartbeats (section 5.2): a cluster without faults keeps its leader.',
   ReadsAreLinearizable: 'Reads (section 8): commands and reads take effect in one order, each between its request and its answer.',
 };
 
@@ -51,10 +55,12 @@ export function findingText(
   const events = eventsUpTo(run, rule);
   const healing = isLiveness(rule) ? run.events.slice(events.length) : [];
   const lines = [...events, ...healing.slice(0, SHOWN_AFTER_FAULTS)].map((event, i) => eventText(event, i + 1, nodes));
+  const explanation = run.explanations.get(rule);
+  const cause = rule === 'NoExceptions' ? failureText(run) : explanation && oneLine(explanation);
   const stuck = [
     `     The faults end${run.down.length === 0 ? '' : `, with ${run.down.join(' and ')} down`}. Messages still in flight are lost, and later ones arrive in order.`,
     ...lines.slice(events.length),
-    `     There is no progress after ${counted(healing.length, 'such step')}.`,
+    `     ${explanation ?? `There is no progress after ${counted(healing.length, 'such step')}.`}`,
     ...(run.messages.length === 0
       ? ['     No node sent a message. Check that the binding starts the node, drives its timers, and passes on what it sends.']
       : []),
@@ -65,7 +71,7 @@ export function findingText(
     '',
     ...(events.length > SHOWN_STEPS ? ['     ...'] : []),
     ...lines.slice(0, events.length).slice(-SHOWN_STEPS),
-    ...(isLiveness(rule) ? stuck : rule === 'NoExceptions' ? ['', failureText(run)] : []),
+    ...(isLiveness(rule) ? stuck : cause === undefined ? [] : ['', cause]),
     '',
     ...alignColumns(
       [
@@ -102,9 +108,10 @@ function eventText({ step, received, sent, request, answers, before, after }: Ev
     ...is.filter((fact, i) => fact !== was[i]),
     ...answers.map(({ id, value }) => (isRead(id) ? `answers ${id} with ${value || 'no command'}` : `acknowledges ${id}`)),
   ];
-  if ((step.type === 'timer' || step.hold) && sent.length > 0)
+  if ((step.type === 'timer' || step.type === 'wait' || step.hold) && sent.length > 0)
     changes.push(`sends to ${[...new Set(sent.map(({ node }) => node))].join(' ')}`);
-  if (step.hold) changes.push(step.hold === 'overlap' ? 'handles this together with its next step' : 'waits for its storage');
+  if (step.hold === 'overlap') changes.push('handles this together with its next step');
+  else if (step.hold) changes.push(typeof step.hold === 'number' ? 'waits for its storage or state machine' : 'one goroutine is delayed');
   const head = `${String(number).padStart(3)}. ${stepText(step).padEnd(16)} ${changes.length === 0 ? '' : `${step.node}: ${changes.join(', ')}`}`;
   return [head.trimEnd(), ...(received === undefined ? [] : [`       ${messageText(nodes.content(received.body))}`])].join('\n');
 }

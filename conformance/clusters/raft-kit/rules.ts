@@ -35,7 +35,7 @@ export const STEP_RULES = [
 ] as const;
 
 /** The rules of the first level that concern a whole run, and not a state or a step. */
-const RUN_RULES = ['Progress', 'HandoverEnds', 'NoExceptions', 'ReadsAreLinearizable'] as const;
+const RUN_RULES = ['Progress', 'HandoverEnds', 'NoExceptions', 'ReadsAreLinearizable', 'RecoversInTime', 'LeaderStays'] as const;
 
 export type RaftRule = (typeof SAFETY_RULES)[number] | (typeof RUN_RULES)[number] | (typeof STEP_RULES)[number];
 
@@ -44,9 +44,24 @@ export const RULES: readonly RaftRule[] = [...SAFETY_RULES, ...RUN_RULES, ...STE
 /** The rules that are invariants or action properties. */
 export const PROPERTIES: readonly RaftRule[] = [...SAFETY_RULES, ...STEP_RULES];
 
+/** The properties that can be judged by terms, leaders and applied commands alone. */
+export const WITHOUT_LOGS: readonly RaftRule[] = [
+  'ElectionSafety',
+  'StateMachineSafety',
+  'AppliesInOrder',
+  'TermNeverDecreases',
+  'RestartEndsLeadership',
+  'SnapshotKeepsApplied',
+];
+
+/** Whether the rule needs the shared clock. */
+export function isTimed(rule: RaftRule): boolean {
+  return rule === 'RecoversInTime' || rule === 'LeaderStays';
+}
+
 /** Whether the rule is checked after the faults have ended. */
 export function isLiveness(rule: RaftRule): boolean {
-  return rule === 'Progress' || rule === 'HandoverEnds';
+  return rule === 'Progress' || rule === 'HandoverEnds' || isTimed(rule);
 }
 
 export function isStepRule(rule: RaftRule): boolean {

@@ -6,12 +6,13 @@ import { asRecord } from '../../../src/core/assert.ts';
 import { linkInFiles, linkText, onlyWay } from '../../explorer/index.ts';
 import { findSpec, hostedExplorer } from '../../runner/index-node.ts';
 import type { Cluster, Event, Message } from './cluster.ts';
-import { configText, type Observation } from './judge.ts';
-import type { View } from './nodes.ts';
+import { configText } from './judge.ts';
+import type { Observation } from './monitor.ts';
 import { messageText } from './report.ts';
 import { isLiveness, PROPERTIES, type RaftRule } from './rules.ts';
 import { OF_ONE_NODE, OF_TWO_NODES } from './schedule.ts';
 import { eventsUpTo } from './shrink.ts';
+import type { View } from './view.ts';
 
 /** A run without progress is shown for this many steps after the faults. */
 const AFTER_FAULTS = 40;

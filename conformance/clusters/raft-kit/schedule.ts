@@ -6,8 +6,13 @@ export const OF_TWO_NODES = ['transfer', 'add', 'remove'] as const;
 
 export type Step = {
   readonly node: string;
-  /** Leaves the step unfinished. 2 stops it at its second pause, and `overlap` starts it together with the node's next step. */
-  readonly hold?: number | 'overlap' | undefined;
+  /** The milliseconds that pass on the node's clock before the step. */
+  readonly after?: number | undefined;
+  /**
+   * Leaves the step unfinished. 2 stops it at its second pause, `{ stall: 2 }` at the second place where a thread can be delayed,
+   * and `overlap` starts it together with the node's next step.
+   */
+  readonly hold?: number | { readonly stall: number } | 'overlap' | undefined;
 } & (
   | { readonly type: (typeof OF_ONE_NODE)[number] }
   | { readonly type: (typeof OF_TWO_NODES)[number]; readonly other: string }
@@ -20,6 +25,8 @@ export interface Schedule {
   readonly steps: readonly Step[];
   /** Set if the faults then end, and the cluster must make progress. It lists the nodes that stay down. */
   readonly down?: readonly string[] | undefined;
+  /** Whether the nodes then run on the shared clock. */
+  readonly isOnClock?: boolean | undefined;
 }
 
 export const MAX_NODES = 7;
@@ -44,13 +51,21 @@ export function withoutOverlaps(schedule: Schedule): Schedule {
 }
 
 export function stepText(step: Step): string {
-  const { type, node, hold } = step;
+  const { type, node, hold, after } = step;
   const nodes = type === 'deliver' ? `${step.from}>${node} ${step.number}` : 'other' in step ? `${node} ${step.other}` : node;
-  return `${type} ${nodes}${hold === undefined ? '' : hold === 'overlap' ? ' overlap' : ` pause ${hold}`}`;
+  const time = after === undefined ? '' : ` ${type === 'wait' ? 'for' : 'after'} ${after}`;
+  return `${type} ${nodes}${time}${holdText(hold)}`;
 }
 
-export function scheduleText({ size, steps, down }: Schedule): string {
-  const end = down === undefined ? [] : [down.length === 0 ? 'heal' : `heal without ${down.join(' ')}`];
+function holdText(hold: Step['hold']): string {
+  if (hold === undefined) return '';
+  if (hold === 'overlap') return ' overlap';
+  return typeof hold === 'number' ? ` pause ${hold}` : ` stall ${hold.stall}`;
+}
+
+export function scheduleText({ size, steps, down, isOnClock }: Schedule): string {
+  const heal = isOnClock ? 'heal on one clock' : 'heal';
+  const end = down === undefined ? [] : [down.length === 0 ? heal : `${heal} without ${down.join(' ')}`];
   return [`nodes ${size}`, ...steps.map(stepText), ...end].join('; ');
 }
 
@@ -60,21 +75,35 @@ export function parseSchedule(text: string): Schedule {
   const size = Number(/^nodes (\d)$/.exec(first)?.[1]);
   if (!(size >= 2 && size <= MAX_NODES))
     throw usageError(`A schedule starts with "nodes 2" to "nodes ${MAX_NODES}", not ${JSON.stringify(first)}`);
-  const end = /^heal(?: without (.+))?$/.exec(rest.at(-1) ?? '');
-  const down = end === null ? undefined : (end[1]?.split(/[ ,]+/) ?? []);
+  const end = /^heal( on one clock)?(?: without (.+))?$/.exec(rest.at(-1) ?? '');
+  const down = end === null ? undefined : (end[2]?.split(/[ ,]+/) ?? []);
   if (down !== undefined && (2 * down.length >= size || !down.every((name) => namesOf(size).includes(name))))
     throw usageError(`${JSON.stringify(rest.at(-1))} must name a minority of the ${size} nodes`);
-  return { size, down, steps: (down ? rest.slice(0, -1) : rest).map((part) => parseStep(part, namesOf(size))) };
+  return {
+    size,
+    down,
+    isOnClock: end?.[1] !== undefined,
+    steps: (down ? rest.slice(0, -1) : rest).map((part) => parseStep(part, namesOf(size))),
+  };
+}
+
+/** Splits off the end of a step, such as `after 30 pause 1`. */
+function parseTiming(text: string): Pick<Step, 'hold' | 'after'> & { readonly plain: string } {
+  const [, overlapping] = /^(deliver .+) overlap$/.exec(text) ?? [];
+  if (overlapping !== undefined) return { plain: overlapping, hold: 'overlap' };
+  const [, timed = text, kind, number] = /^(?!restart)(.+) (pause|stall) ([1-9]\d*)$/.exec(text) ?? [];
+  const [, plain = timed, time] = /^(deliver .+) after ([1-9]\d{0,8})$/.exec(timed) ?? /^(wait .+) for ([1-9]\d{0,8})$/.exec(timed) ?? [];
+  const hold = kind === 'stall' ? { stall: Number(number) } : Number(number);
+  return { plain, hold: kind === undefined ? undefined : hold, after: time === undefined ? undefined : Number(time) };
 }
 
 function parseStep(text: string, names: readonly string[]): Step {
-  const [, plain = text, pause] = /^(?!restart)(.+) pause ([1-9]\d*)$/.exec(text) ?? /^(deliver .+) overlap$/.exec(text) ?? [];
-  const hold = plain === text ? undefined : pause === undefined ? 'overlap' : Number(pause);
+  const { plain, hold, after } = parseTiming(text);
   const [, from = '', to = '', number] = /^deliver (\w+) ?> ?(\w+) ([1-9]\d*)$/.exec(plain) ?? [];
-  if (names.includes(from) && names.includes(to)) return { type: 'deliver', from, node: to, number: Number(number), hold };
+  if (names.includes(from) && names.includes(to)) return { type: 'deliver', from, node: to, number: Number(number), hold, after };
   const [, word, node = '', other = ''] = /^(\w+) (\w+)(?: (\w+))?$/.exec(plain) ?? [];
   const [ofOne, ofTwo] = [OF_ONE_NODE.find((type) => type === word), OF_TWO_NODES.find((type) => type === word)];
-  if (ofOne && names.includes(node) && other === '') return { type: ofOne, node, hold };
+  if (ofOne && names.includes(node) && other === '') return { type: ofOne, node, hold, after };
   if (ofTwo && names.includes(node) && names.includes(other)) return { type: ofTwo, node, other, hold };
   throw usageError(
     `${JSON.stringify(text)} is not a step of ${names.join(', ')}. Steps look like "timer n1", "submit n1 pause 1", "transfer n1 n2" or "deliver n1>n2 1", and the last may be "heal"`,

@@ -1,21 +1,26 @@
 /**
  * Runs schedules, and keeps one short run for each broken rule. Like the checker's guided search, it returns to the rarest facts that it has seen.
  * A broken rule of the second level is the best lead, even if that level is not reported, because the harm is then only a few moves away.
+ *
+ * Two kinds of schedules take turns: short planned ones (adversary.ts), and long ones on the shared clock (long-run.ts). monitor.ts checks
+ * every step of both, and the specification confirms each finding and a sample of the other runs.
  */
-import { type AuditMode, Random } from '../../checker/index.ts';
+import { type AuditMode, Random, usageError } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { Adversary } from './adversary.ts';
 import type { Kit } from './binding.ts';
-import { isRead } from './clients.ts';
 import { Cluster, type Event } from './cluster.ts';
 import { hasHandedOver, heal } from './heal.ts';
 import { Judge } from './judge.ts';
 import { Leads } from './leads.ts';
+import { LongRun } from './long-run.ts';
 import type { Feature, Nodes } from './nodes.ts';
-import { isLiveness, isStepRule, type RaftRule } from './rules.ts';
+import { isLiveness, isStepRule, isTimed, type RaftRule } from './rules.ts';
 import { hasOverlap, namesOf, type Schedule, type Step, withoutOverlaps } from './schedule.ts';
 import { eventsUpTo, shrink } from './shrink.ts';
+import { Tally } from './tally.ts';
+import { healOnClock, measureTimeout, USUAL_TIMEOUT } from './timing.ts';
 
 export interface Budget {
   readonly walks: number;
@@ -38,7 +43,18 @@ const HEAL_EVERY = 5;
 const REPEAT_EVERY = 40;
 /** A shrunk schedule counts as repeatable if it breaks its rule this many times in a row. A run without progress is long, so once is enough. */
 const CONFIRMATIONS = 3;
+/** One run in this many is judged by the specification too. */
+const JUDGE_EVERY = 400;
+/** One long run in this many goes on to the check that the leader stays. */
+const WATCH_EVERY = 32;
+/** A long run has this many times the steps of a planned one. */
+const LONG_DEPTH = 6;
+/** The steps for shrinking a finding. Faster nodes get a multiple. */
 const SHRINK_STEPS = 40_000;
+/** A finding with more steps is replaced if a later run breaks its rule much sooner. */
+const READABLE_STEPS = 40;
+/** The reference interpreter is too slow for longer runs. */
+const MAX_AUDITED_STEPS = 400;
 const OBSERVATIONS_PER_JUDGE = 200_000;
 
 export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
@@ -46,6 +62,7 @@ export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
     size: run.setup.names.length,
     steps: eventsUpTo(run, rule).map(({ step }) => step),
     down: isLiveness(rule) ? run.down : undefined,
+    isOnClock: isTimed(rule),
   };
 }
 
@@ -54,36 +71,51 @@ function sizeOf(steps: readonly Step[]): number {
   return steps.length + steps.filter(({ hold }) => hold !== undefined).length;
 }
 
-/** The most nodes that a cluster can do without. After a change of members, it may need any node. */
-function minority({ setup: { names }, events }: Cluster, random: Random): readonly string[] {
-  if (events.some(({ step }) => step.type === 'remove')) return [];
+/** After a removal, a cluster may need any node, and the removed node may disturb it for ever. */
+function hasRemoval({ events }: Cluster): boolean {
+  return events.some(({ step }) => step.type === 'remove');
+}
+
+/** The most nodes that a cluster can do without. */
+function minority(run: Cluster, random: Random): readonly string[] {
+  const { names } = run.setup;
+  if (hasRemoval(run)) return [];
   const first = random.below(names.length);
   return [...names, ...names].slice(first, first + Math.floor((names.length - 1) / 2));
+}
+
+/** Each repetition of a stuck step would take another time limit. */
+function isStuck({ failure }: Cluster): boolean {
+  return failure !== undefined && / within [\d.]+ s/.test(failure.error);
+}
+
+function isSameEvent(a: Event, b: Event | undefined): boolean {
+  const text = ({ before, after, sent, answers }: Event): string =>
+    JSON.stringify([after !== before && after, sent.map(({ node }) => node).sort(), answers]);
+  return b !== undefined && text(a) === text(b);
 }
 
 export class Search {
   readonly found: Map<RaftRule, Found> = new Map();
   /** The violations that were seen only with overlaps, if the binding does not say whether its handlers can overlap. */
   readonly foundWithOverlaps: Map<RaftRule, Found> = new Map();
-  /** How often each kind of step and each milestone occurred. */
-  readonly counts: Map<string, number> = new Map();
+  /** The violations of the rules about time, if the binding has not asked for these rules. */
+  readonly foundOnClock: Map<RaftRule, Found> = new Map();
+  readonly tally: Tally = new Tally();
   readonly features: Set<Feature> = new Set();
-  runs = 0;
-  steps = 0;
-  changes = 0;
-  depth = 0;
   /** The steps of saved schedules that were not possible. */
   skipped = 0;
   isDeterministic = true;
-  /** Whether any log has shown a submitted command. */
-  showsCommands = false;
-  hasOverlapped = false;
   private readonly kit: Kit;
   private readonly nodes: Nodes;
   private readonly budget: Budget;
   private readonly onStep: () => void;
   private readonly judges: Map<number, Judge> = new Map();
   private lastFinding = Number.POSITIVE_INFINITY;
+  /** The length of each finding before it was shrunk. */
+  private readonly fullLengths: Map<RaftRule, number> = new Map();
+  /** The nodes' election timeout, once it has been measured. */
+  private timeout: number | undefined;
   /** How the current part of the search treats overlaps. */
   private overlaps: 'as bound' | 'none' | 'excused' = 'as bound';
 
@@ -99,10 +131,12 @@ export class Search {
     const { kit } = this;
     // An overlap in a saved schedule is never excused, because the user has asked for it.
     for (const schedule of kit.schedules) {
+      if (schedule.isOnClock) yield* this.measure();
       // A saved schedule runs to its end, because it may break another rule before the one that it was saved for.
-      const run = yield* this.replay(schedule, true, 'NoExceptions');
+      const run = yield* this.replay(schedule, 'NoExceptions');
+      this.confirmSample(run, true);
       if (!run.isOver) this.skipped += sizeOf(schedule.steps) - sizeOf(run.events.slice(0, run.healedAt).map(({ step }) => step));
-      yield* this.record(run);
+      yield* this.record(run, 'saved');
     }
     // Overlaps may end most runs early, so the runs that decide the verdict get the whole budget without them.
     if (kit.warnsOfOverlaps) this.overlaps = 'none';
@@ -114,28 +148,89 @@ export class Search {
     yield* this.generate();
   }
 
+  /**
+   * How many steps of long runs come with each planned step. Cheaper steps get more, so that a check takes a similar time in all languages.
+   * It is not measured, because the result must not depend on the host.
+   */
+  private get pace(): number {
+    const { kit, features } = this;
+    // Only Go's library can stall, and only async JavaScript can overlap.
+    if (kit.isChild) return features.has('stall') ? 4 : 1;
+    return features.has('overlap') ? 2 : 12;
+  }
+
   private *generate(): Waiting<void> {
-    const { kit, budget } = this;
+    const { budget, tally } = this;
     const leads = new Leads(2 * budget.depth);
-    for (let n = 0; n < budget.walks && this.runs < this.lastFinding + RUNS_AFTER_FINDING; n++) {
-      const random = Random.forRun(budget.seed, n);
-      const lead = leads.choose(random);
-      const size = (n < kit.sizes.length ? kit.sizes[n] : random.pick(kit.sizes)) ?? 3;
-      const run = yield* this.replay(lead ?? { size, steps: [] }, n === 0);
-      yield* new Adversary(run, random).play(Math.ceil(lead === undefined ? budget.depth : budget.depth / 2));
-      leads.learn(run);
-      const isSuspect = this.isOpen('HandoverEnds') && hasHandedOver(run, run.leaders()[0]);
-      if ((isSuspect || n % HEAL_EVERY === 0) && this.isOpen('Progress')) yield* heal(run, n % 2 === 0 ? [] : minority(run, random));
-      if (n % REPEAT_EVERY === 0 && run.failure === undefined) this.isDeterministic &&= yield* this.repeats(run);
-      yield* this.record(run);
+    let longRuns = 0;
+    const goesOn = (): boolean => tally.runs < this.lastFinding + RUNS_AFTER_FINDING;
+    for (let n = 0; n < budget.walks && goesOn(); n++) {
+      yield* this.plannedRun(n, leads);
       // A cluster that has never taken a command cannot show more.
-      if (this.found.has('Progress') && !this.showsCommands) return;
+      if (this.found.has('Progress') && !tally.showsCommands) return;
+      // Long runs have no overlaps of their own, so a second search would repeat them.
+      if (this.overlaps === 'excused') continue;
+      while (longRuns * LONG_DEPTH < (n + 1) * this.pace && goesOn()) yield* this.longRun(longRuns++);
     }
+  }
+
+  private *plannedRun(n: number, leads: Leads): Waiting<void> {
+    const { kit, budget } = this;
+    const random = Random.forRun(budget.seed, n);
+    const lead = leads.choose(random);
+    const size = (n < kit.sizes.length ? kit.sizes[n] : random.pick(kit.sizes)) ?? 3;
+    const run = yield* this.replay(lead ?? { size, steps: [] });
+    yield* new Adversary(run, random).play(Math.ceil(lead === undefined ? budget.depth : budget.depth / 2));
+    leads.learn(run);
+
+    const isSuspect = this.isOpen('HandoverEnds') && hasHandedOver(run, run.leaders()[0]);
+    // With hidden logs, a lost entry shows only when the nodes apply another.
+    const heals = isSuspect || n % HEAL_EVERY === 0 || run.supports('hiddenLog');
+    const down = n % 2 === 0 ? [] : minority(run, random);
+    if (n % HEAL_EVERY === 1 && !isSuspect && this.checksTime(run)) yield* healOnClock(run, down, false);
+    else if (heals && this.isOpen('Progress')) yield* heal(run, down);
+
+    if (n % REPEAT_EVERY === 0) yield* this.repeat(run);
+    if (n % JUDGE_EVERY === 0 || budget.audit === 'all') this.confirmSample(run, n === 0);
+    yield* this.record(run, 'planned');
+  }
+
+  private *longRun(n: number): Waiting<void> {
+    const { kit, budget } = this;
+    yield* this.measure();
+    const random = Random.forRun(~budget.seed, n);
+    const run = yield* this.replay({ size: random.pick(kit.sizes) ?? 3, steps: [] });
+    yield* new LongRun(run, random).play(LONG_DEPTH * budget.depth);
+
+    const down = n % 2 === 0 ? [] : minority(run, random);
+    const watches = n % WATCH_EVERY === 0 && this.isOpen('LeaderStays');
+    if (n % HEAL_EVERY !== 1 && this.checksTime(run)) yield* healOnClock(run, down, watches);
+    else if (this.isOpen('Progress')) yield* heal(run, down);
+
+    if (n % JUDGE_EVERY === 1) yield* this.repeat(run);
+    if (n % JUDGE_EVERY === 1 || budget.audit === 'all') this.confirmSample(run, false);
+    yield* this.record(run, 'long');
+  }
+
+  private checksTime(run: Cluster): boolean {
+    const isWanted =
+      this.kit.sharedClock !== false && this.overlaps !== 'excused' && this.isOpen('RecoversInTime') && this.isOpen('Progress');
+    return isWanted && run.supports('time') && !hasRemoval(run);
+  }
+
+  /** Learns the nodes' election timeout, which is the unit of all delays and deadlines. */
+  private *measure(): Waiting<void> {
+    if (this.timeout !== undefined) return;
+    const { sizes } = this.kit;
+    const run = yield* this.replay({ size: sizes.find((size) => size > 2) ?? 2, steps: [] });
+    this.timeout = run.supports('time') ? yield* measureTimeout(run) : USUAL_TIMEOUT;
+    if (run.broken.size > 0) yield* this.record(run, 'long');
   }
 
   /** Whether no run has broken a rule yet. A run without progress is too long to try again and again. */
   private isOpen(rule: RaftRule): boolean {
-    return !this.found.has(rule) && !this.foundWithOverlaps.has(rule) && !this.counts.has(`accepted ${rule}`);
+    const isFound = this.found.has(rule) || this.foundWithOverlaps.has(rule) || this.foundOnClock.has(rule);
+    return !isFound && !this.tally.counts.has(`accepted ${rule}`);
   }
 
   private isReported(rule: RaftRule): boolean {
@@ -143,37 +238,65 @@ export class Search {
   }
 
   /** @param goal the rule at which the run ends. By default, it ends at any reported rule of the first level */
-  private *replay({ size, steps, down }: Schedule, isAudited: boolean, goal?: RaftRule): Waiting<Cluster> {
-    const { nodes, onStep, judges, features } = this;
-    const names = namesOf(size);
-    if ((judges.get(size)?.observed ?? 0) > OBSERVATIONS_PER_JUDGE) judges.delete(size);
-    const judge = getOrCompute(judges, size, () => new Judge(names, this.budget.audit));
+  private *replay({ size, steps, down, isOnClock }: Schedule, goal?: RaftRule): Waiting<Cluster> {
+    const { nodes, onStep, features, timeout = USUAL_TIMEOUT } = this;
     const endsAt = (rule: RaftRule): boolean => (goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal);
     const faults = this.overlaps === 'none' ? { ...this.kit.faults, overlaps: false } : this.kit.faults;
     const excusesOverlaps = this.overlaps === 'excused';
-    const run = new Cluster({ names, nodes, judge, features, faults, isAudited, excusesOverlaps, endsAt, onStep });
+    const run = new Cluster({ names: namesOf(size), nodes, features, faults, timeout, excusesOverlaps, endsAt, onStep });
     yield* run.start();
+    if ((this.kit.sharedClock || isOnClock) && !run.supports('time'))
+      throw usageError(
+        'The shared clock needs nodes with their own timers: JavaScript without `tick`, or the current library for Go or Python',
+      );
     for (const step of steps) yield* run.take(step);
-    if (down !== undefined) yield* heal(run, down);
+    if (down !== undefined) yield* isOnClock ? healOnClock(run, down, true) : heal(run, down);
     return run;
   }
 
-  private *repeats({ events, setup }: Cluster): Waiting<boolean> {
-    const again = yield* this.replay({ size: setup.names.length, steps: events.map(({ step }) => step) }, false);
-    const text = (all: readonly Event[]): string =>
-      JSON.stringify(all.map(({ after, sent, answers }) => [after, sent.map(({ node }) => node).sort(), answers]));
-    return text(again.events) === text(events);
+  private confirm(run: Cluster, isAudited: boolean): void {
+    const { judges } = this;
+    const { names } = run.setup;
+    if ((judges.get(names.length)?.observed ?? 0) > OBSERVATIONS_PER_JUDGE) judges.delete(names.length);
+    getOrCompute(judges, names.length, () => new Judge(names, this.budget.audit)).confirm(
+      run,
+      isAudited && run.events.length < MAX_AUDITED_STEPS,
+    );
   }
 
-  private *record(run: Cluster): Waiting<void> {
-    this.tally(run);
+  private confirmSample(run: Cluster, isAudited: boolean): void {
+    this.confirm(run, isAudited);
+    this.tally.count('schedules judged by the specification');
+  }
+
+  /** Notices code that is not deterministic. */
+  private *repeat({ events, setup, failure }: Cluster): Waiting<void> {
+    if (failure !== undefined || !this.isDeterministic) return;
+    const again = yield* this.replay({ size: setup.names.length, steps: events.map(({ step }) => step) });
+    this.isDeterministic = events.every((event, at) => isSameEvent(event, again.events[at]));
+  }
+
+  private *record(run: Cluster, kind: 'saved' | 'planned' | 'long'): Waiting<void> {
+    const { kit, tally } = this;
+    tally.add(run, kind === 'long');
     for (const rule of run.broken.keys()) {
-      if (this.kit.accept.includes(rule)) this.count(`accepted ${rule}`);
-      else if (!this.isReported(rule)) this.count(`unreported ${rule}`);
-      if (!this.isReported(rule) || this.found.has(rule)) continue;
-      if (this.overlaps === 'excused' && hasOverlap(scheduleOf(run, rule).steps)) yield* this.excuse(run, rule);
+      if (kit.accept.includes(rule)) tally.count(`accepted ${rule}`);
+      else if (!this.isReported(rule)) tally.count(`unreported ${rule}`);
+      else if (this.found.has(rule)) yield* this.improve(run, rule);
+      else if (isTimed(rule) && kit.sharedClock !== true && kind !== 'saved') yield* this.keep(this.foundOnClock, run, rule);
+      else if (this.overlaps === 'excused' && hasOverlap(scheduleOf(run, rule).steps)) yield* this.excuse(run, rule);
       else yield* this.keep(this.found, run, rule);
     }
+  }
+
+  /** Long runs shrink badly, so a later run may give a much shorter report. */
+  private *improve(run: Cluster, rule: RaftRule): Waiting<void> {
+    const known = eventsUpTo(this.found.get(rule)?.run ?? run, rule).length;
+    const { length } = eventsUpTo(run, rule);
+    const isPromising = known > READABLE_STEPS && 1.5 * length < (this.fullLengths.get(rule) ?? 0);
+    if (!isPromising || this.overlaps === 'excused' || isStuck(run)) return;
+    const short = yield* this.shortened(run, rule);
+    if (eventsUpTo(short.run, rule).length < known) this.found.set(rule, short);
   }
 
   /** Keeps a violation as a warning, unless it also occurs without the overlaps. Every run is tried, because two bugs may break one rule. */
@@ -188,54 +311,31 @@ export class Search {
   }
 
   private *recordWithoutOverlaps(run: Cluster, rule: RaftRule): Waiting<void> {
-    yield* this.record(yield* this.replay(withoutOverlaps(scheduleOf(run, rule)), false));
+    yield* this.record(yield* this.replay(withoutOverlaps(scheduleOf(run, rule))), 'planned');
   }
 
   private *keep(findings: Map<RaftRule, Found>, run: Cluster, rule: RaftRule): Waiting<Found> {
     const whole = { run, isRepeatable: true };
+    this.confirm(run, false);
     // An interruption while shrinking must not lose the finding.
     findings.set(rule, whole);
-    // Each repetition of a stuck step would take another time limit.
-    const isStuck = run.failure !== undefined && / within [\d.]+ s/.test(run.failure.error);
-    this.lastFinding = isStuck ? Number.NEGATIVE_INFINITY : this.runs;
-    const short = isStuck ? whole : yield* this.shortened(run, rule);
+    // A warning about time must not cut short the search for violations.
+    if (findings !== this.foundOnClock) this.lastFinding = isStuck(run) ? Number.NEGATIVE_INFINITY : this.tally.runs;
+    const short = isStuck(run) ? whole : yield* this.shortened(run, rule);
     findings.set(rule, short);
     return short;
   }
 
   private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
     const empty = { size: failed.setup.names.length, steps: [] };
-    const run = yield* shrink(failed, rule, () => this.replay(empty, false, rule), SHRINK_STEPS);
+    const run = yield* shrink(failed, rule, () => this.replay(empty, rule), SHRINK_STEPS * Math.ceil(this.pace / 2));
+    this.fullLengths.set(rule, eventsUpTo(failed, rule).length);
+    this.confirm(run, !isLiveness(rule));
     let again = run;
     for (let n = 0; n < (isLiveness(rule) ? 1 : CONFIRMATIONS); n++) {
-      again = yield* this.replay(scheduleOf(run, rule), n === 0 && !isLiveness(rule), rule);
+      again = yield* this.replay(scheduleOf(run, rule), rule);
       if (!again.broken.has(rule)) return { run, isRepeatable: false };
     }
     return { run: again, isRepeatable: true };
-  }
-
-  private tally({ events, committed, clients: { commands }, hasRace, hasUncheckedReads, healedAt, broken, isOver }: Cluster): void {
-    this.runs += 1;
-    this.steps += events.length;
-    this.depth = Math.max(this.depth, events.length);
-    this.count('schedules');
-    if (hasRace) this.count('schedules with races');
-    if (hasUncheckedReads) this.count('schedules with unchecked reads');
-    for (const { step, before, after, answers } of events) {
-      for (const { id } of answers) this.count(isRead(id) ? 'reads answered' : 'commands acknowledged');
-      if (after.snapshotIndex > before.snapshotIndex) this.count('snapshots');
-      if (after.state === 'Leader' && after.members[0].length !== before.members[0].length) this.count('changes of members');
-      this.count(step.type);
-      this.hasOverlapped ||= step.hold === 'overlap';
-      if (after !== before) this.changes += 1;
-      if (after.state === 'Leader' && before.state !== 'Leader') this.count('elections won');
-      this.showsCommands ||= after.log.some(({ value }) => commands.includes(value));
-    }
-    for (const { value } of committed) if (commands.includes(value)) this.count('commands committed');
-    if (healedAt !== undefined && !isOver && !broken.has('Progress')) this.count('recoveries');
-  }
-
-  private count(name: string): void {
-    this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
   }
 }

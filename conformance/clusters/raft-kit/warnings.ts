@@ -9,7 +9,7 @@ import type { Search } from './search.ts';
 export interface RaftWarning {
   readonly message: string;
   readonly details: string;
-  /** Set for a violation that needs an overlap. */
+  /** Set for a violation that needs an overlap or the shared clock. */
   readonly finding?: RaftFinding;
 }
 
@@ -24,6 +24,17 @@ export function overlapWarnings({ found, foundWithOverlaps }: Search, isChild: b
       const details = `${ADVICE}\n\n${findingText(finding, one.run, isChild)}`;
       return { message: `the code violates ${rule} if handlers overlap`, details, finding };
     });
+}
+
+const CLOCK_ADVICE =
+  'If the binding keeps the timeouts of real use, this is a bug: set `sharedClock: true` in the binding, and it fails the check. Otherwise set `sharedClock: false`.';
+
+export function clockWarnings({ foundOnClock }: Search, isChild: boolean, cwd: string): readonly RaftWarning[] {
+  return [...foundOnClock].map(([rule, one]) => {
+    const finding = findingOf(rule, one, explorerLink(one.run, rule, cwd));
+    const details = `${CLOCK_ADVICE}\n\n${findingText(finding, one.run, isChild)}`;
+    return { message: `the code violates ${rule} when all nodes share one clock`, details, finding };
+  });
 }
 
 export function refusalWarnings({ suspectRefusals }: Nodes): readonly RaftWarning[] {

@@ -107,7 +107,8 @@ export class Clock {
 
   /** False if `step` has nothing to do. */
   get hasStep(): boolean {
-    return this.isAdvancing || this.instant > 0 || (this.timers.size > 0 && [...this.timers.values()].some(({ due }) => due <= this.now));
+    for (const { due } of this.timers.values()) if (due <= this.now) return true;
+    return this.isAdvancing || this.instant > 0;
   }
 
   /** Identifies the time that is left for each timer, and for each call of `advance`. */

@@ -120,6 +120,11 @@ export class Tracker {
     return work;
   }
 
+  /** Whether `settle` will throw an error from after the end of an action. */
+  get hasStrayError(): boolean {
+    return this.stray !== undefined;
+  }
+
   /** Calls the code of a system. */
   run<T>(work: Work, code: () => T): T {
     if (this.running === undefined) {

@@ -80,10 +80,11 @@ function kitText({ name, bounds, result: { actions, transitions } }: ModelReport
   const broken = (prefix: string): string =>
     [...actions.keys()].flatMap((action) => (action.startsWith(prefix) ? [`${action} in ${count(action, 'schedule')}`] : [])).join(', ');
   const [exceptions, unreported] = [broken('accepted '), broken('unreported ').replaceAll('unreported ', '')];
+  const long = actions.has('long schedules') ? ` and ${count('long schedules', 'long one')}` : '';
   const also = Object.entries(KIT_COUNTS).flatMap(([action, noun]) => (actions.has(action) ? [count(action, noun)] : []));
   return [
     `Tested, not proved, for ${name}${assuming}: no violation of Figure 3${level === 'steps' ? ' or of the rules for steps' : ''}`,
-    `in ${count('schedules', 'schedule')} with ${counted(transitions, 'step')}, ${count('elections won', 'elected leader')}`,
+    `in ${count('schedules', 'schedule')}${long} with ${counted(transitions, 'step')}, ${count('elections won', 'elected leader')}`,
     `and ${count('commands committed', 'committed command')}${exceptions && `, except: ${exceptions}`}.`,
     ...warnings.map(({ message }) => `Warning: ${message}.`),
     ...(also.length === 0 ? [] : [`The schedules had ${also.join(', ')}.`]),
@@ -92,6 +93,7 @@ function kitText({ name, bounds, result: { actions, transitions } }: ModelReport
       : []),
     ...(unreported === '' ? [] : [`The code broke rules for steps, which \`level: 'steps'\` reports: ${unreported}.`]),
     `Progress after the faults was seen in ${count('recoveries', 'schedule')}.`,
+    `The specification confirmed the search's checks in ${count('schedules judged by the specification', 'schedule')}.`,
     ...(limits.length === 0 ? [] : [`Limits: ${limits.join('; ')}.`]),
     bounds,
   ].join(' ');

@@ -1,5 +1,6 @@
 /** Runs a binding of the Raft kit as a job of `lockstep conform`. */
 import {
+  clockWarnings,
   explorerLink,
   findingOf,
   findingText,
@@ -36,9 +37,9 @@ export async function runKit(
     kit: { level: kit.level, seed: task.seed, findings: [], limits: [], warnings: [] },
   };
   const progress = (): LockstepProgress => ({
-    states: search.changes,
-    transitions: search.steps,
-    depth: search.depth,
+    states: search.tally.changes,
+    transitions: search.tally.steps,
+    depth: search.tally.depth,
     queue: 0,
     seconds: seconds(),
   });
@@ -47,7 +48,7 @@ export async function runKit(
   let announced = 0;
   const search: RaftSearch = new RaftSearch(kit, nodes, task, () => {
     for (; task.walks > 0 && announced < search.found.size; announced++)
-      watcher.warn(`schedule ${search.runs} violates ${[...search.found.keys()][announced]}`);
+      watcher.warn(`schedule ${search.tally.runs} violates ${[...search.found.keys()][announced]}`);
     if (steps++ % STEPS_PER_PROGRESS === 0)
       watcher.progress(progress(), () => ({ ...base, result: stoppedResult(cutShort(search), progress()) }));
   });
@@ -60,7 +61,8 @@ export async function runKit(
     .finally(() => finished(nodes.close()));
   const gap = stopped ?? gapOf(search, nodes, task);
   // A cluster that shows no command cannot show progress, and the likely cause is the binding.
-  const shown = [...search.found].filter(([rule]) => !isLiveness(rule) || search.showsCommands || !search.counts.has('submit'));
+  const showsProgress = search.tally.showsCommands || search.features.has('hiddenLog') || !search.tally.counts.has('submit');
+  const shown = [...search.found].filter(([rule]) => !isLiveness(rule) || showsProgress);
   const reports = shown.map(([rule, found]) => ({ ...found, finding: findingOf(rule, found, explorerLink(found.run, rule, cwd)) }));
   const findings = reports.map(({ finding }) => finding);
   const texts = reports.map(({ finding, run }) => {
@@ -80,14 +82,20 @@ export async function runKit(
   const assumption = ofOverlaps.length === 0 ? undefined : 'handlers never overlap';
   return {
     ...base,
-    bounds: boundsOf(kit, search.features, search.hasOverlapped && assumption === undefined),
-    kit: { ...base.kit, findings, limits, warnings: [...ofOverlaps, ...refusalWarnings(nodes)], assumption },
+    bounds: boundsOf(kit, search.features, search.tally.hasOverlapped && assumption === undefined),
+    kit: {
+      ...base.kit,
+      findings,
+      limits,
+      warnings: [...ofOverlaps, ...clockWarnings(search, kit.isChild, cwd), ...refusalWarnings(nodes)],
+      assumption,
+    },
     details: [...texts, ...advice, ...notes].join('\n\n'),
     result: {
       ...stoppedResult('', progress()),
       verdict: message === undefined ? 'identical' : 'incomplete',
       message,
-      actions: new Map([...search.counts].sort()),
+      actions: new Map([...search.tally.counts].sort()),
       unproved: 'only some schedules were tried',
       ...(first && { violation: { kind: 'property', name: first.rule, source: first.source, path: [] } }),
     },
@@ -110,7 +118,7 @@ const EFFECTS = [
 
 /** The reason why a run without a finding shows nothing, or less than the binding asks for. */
 function gapOf(
-  { counts, steps, showsCommands, found, features }: RaftSearch,
+  { tally: { counts, steps, showsCommands }, found, features }: RaftSearch,
   { refusals }: RaftNodes,
   { walks }: Walking,
 ): string | undefined {
@@ -122,13 +130,16 @@ function gapOf(
     const [hook, type, effect] = EFFECTS.find(([name, , count]) => features.has(name) && !counts.has(count)) ?? [];
     return type && `the binding has \`${hook}\`, but its requests led to no ${effect}${cause(type)}`;
   }
-  if (showsCommands || !counts.has('submit')) return 'no command was ever committed';
+  if (showsCommands || features.has('hiddenLog') || !counts.has('submit')) return 'no command was ever committed';
   return `no log showed a submitted command${cause('Submit')}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
 }
 
-function limitsOf({ skipped, isDeterministic, counts }: RaftSearch, { pending }: RaftNodes): readonly string[] {
+function limitsOf({ skipped, isDeterministic, features, tally: { counts } }: RaftSearch, { pending }: RaftNodes): readonly string[] {
   const unchecked = counts.get('schedules with unchecked reads');
+  const undecided = counts.get('schedules with undecided timing');
   return [
+    ...(features.has('hiddenLog') ? ['the logs are hidden, so only leaders, terms and applied commands were judged'] : []),
+    ...(undecided === undefined ? [] : [`in ${counted(undecided, 'schedule')}, the nodes took too many steps to judge their timing`]),
     ...(unchecked === undefined ? [] : [`in ${counted(unchecked, 'schedule')}, too many commands overlapped to check all reads`]),
     ...(skipped === 0
       ? []
@@ -139,7 +150,7 @@ function limitsOf({ skipped, isDeterministic, counts }: RaftSearch, { pending }:
 }
 
 function boundsOf(
-  { sizes, faults: { isOrdered, duplicates, restarts, overlaps: mayOverlap } }: Kit,
+  { sizes, sharedClock, faults: { isOrdered, duplicates, restarts, overlaps: mayOverlap } }: Kit,
   features: RaftSearch['features'],
   overlaps: boolean,
 ): string {
@@ -149,6 +160,8 @@ function boundsOf(
     restarts ? `restarts between steps${features.has('pause') ? ' and in pauses' : ''}` : 'no restarts',
     ...(overlaps ? ['overlapping handlers'] : []),
     ...(mayOverlap ? [] : ['one handler at a time (`overlaps: false`)']),
+    ...(features.has('stall') ? ['delayed goroutines'] : []),
+    ...(features.has('time') && sharedClock !== false ? [] : ['no rules about time']),
   ];
   return `Bounds: ${nodes} nodes; ${faults.join(', ')} messages; ${parts.join('; ')}.`;
 }

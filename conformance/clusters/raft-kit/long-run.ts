@@ -1,0 +1,224 @@
+/**
+ * Generates a long schedule on the shared clock. The plans of adversary.ts aim at known dangers, and deliver a request together with its
+ * reply. A long run has no aim: the nodes' timers drive it, clients keep it busy, and the faults change every timeout or so. Each
+ * direction of a link has its own delay. So a leader may hear from a follower late or never, while both go on appending and compacting.
+ *
+ * Each run draws its own rates, and leaves some faults out altogether, because a bug often needs much of one fault and none of another.
+ */
+import type { Random } from '../../checker/index.ts';
+import type { Waiting } from '../../runner/index.ts';
+import { Adversary } from './adversary.ts';
+import type { Cluster, Event, Message } from './cluster.ts';
+import { Dice, FaultInjector } from './faults.ts';
+import type { Step } from './schedule.ts';
+import { type Conditions, Timeline } from './timeline.ts';
+
+/** One direction of a link. A message takes `delay` and up to `jitter` more, in election timeouts. `loss` is in percent. */
+interface Link {
+  readonly delay: number;
+  readonly jitter: number;
+  readonly loss: number;
+}
+
+const FAST: Link = { delay: 0, jitter: 0.04, loss: 0 };
+const CUT: Link = { delay: 0, jitter: 0, loss: 100 };
+const FAULTY: readonly Link[] = [
+  CUT,
+  { delay: 0, jitter: 0.1, loss: 40 },
+  { delay: 0.3, jitter: 0, loss: 0 },
+  { delay: 0.9, jitter: 0, loss: 0 },
+  { delay: 0, jitter: 0.6, loss: 0 },
+  { delay: 0, jitter: 1.5, loss: 30 },
+  { delay: 1, jitter: 5, loss: 30 },
+];
+
+/** Each run draws one of the weights of each kind of episode. */
+const EPISODES = {
+  calm: [0, 1, 2],
+  partition: [0, 1, 4],
+  oneWay: [0, 1, 4],
+  scramble: [1, 3],
+  crash: [0, 1, 3],
+  blackout: [0, 0, 0, 1],
+  election: [0, 1, 3],
+} as const;
+
+/** Each run draws one of the weights of each request. */
+const REQUESTS = { submit: [8], compact: [0, 2, 6], query: [0, 0, 4], transfer: [0, 0, 1], reconfigure: [0, 0, 0, 2] } as const;
+
+/** Longer logs make every step slower, and seldom show more. */
+const MAX_COMMANDS = 60;
+/** Each answered read starts a search of the whole history. */
+const MAX_READS = 12;
+/** The plans get this many steps to turn a broken rule of the second level into harm. */
+const PLANNED_STEPS = 40;
+
+export class LongRun extends Dice implements Conditions {
+  readonly timeout: number;
+  readonly grain: number;
+  readonly slack: number;
+  readonly isOrdered: boolean;
+  private readonly cluster: Cluster;
+  private readonly names: readonly string[];
+  private readonly timeline: Timeline;
+  private readonly faults: FaultInjector;
+  /** `links[i][j]` carries the messages from node i to node j. */
+  private readonly links: readonly Link[][];
+  private readonly episodes: readonly (keyof typeof EPISODES)[];
+  private readonly requests: readonly (keyof typeof REQUESTS)[];
+  /** The longest time for each of these, in election timeouts. */
+  private readonly spans: Readonly<Record<'episode' | 'request' | 'hold', number>>;
+  /** Chances in percent. `strike` and `compact` apply to each change of a node. */
+  private readonly odds: Readonly<Record<'strike' | 'compact' | 'straggler' | 'duplicate' | 'hold', number>>;
+  /** The node whose disk or threads are slow. */
+  private slow: string | undefined;
+  private nextEpisode = 0;
+  private nextRequest = 0;
+  private nextResume = Number.POSITIVE_INFINITY;
+  private reads = 0;
+
+  constructor(cluster: Cluster, random: Random) {
+    super(random);
+    const { names, timeout, faults } = cluster.setup;
+    this.cluster = cluster;
+    this.names = names;
+    this.timeout = timeout;
+    this.grain = Math.ceil(timeout / this.pick([10, 20, 50]));
+    this.slack = Math.ceil(timeout / 3);
+    this.isOrdered = faults.isOrdered;
+    this.links = names.map(() => names.map(() => FAST));
+    this.episodes = this.weighted(EPISODES, () => true);
+    this.requests = this.weighted(REQUESTS, (type) => type === 'submit' || cluster.supports(type));
+    this.spans = { episode: this.pick([1, 2, 5]), request: this.pick([0.3, 0.8, 2]), hold: this.pick([0.2, 1, 2]) };
+    this.odds = {
+      strike: this.pick([0, 2, 6, 15]),
+      compact: this.requests.includes('compact') ? this.pick([0, 15, 70]) : 0,
+      straggler: this.pick([0, 3, 15]),
+      duplicate: faults.duplicates ? this.pick([0, 0, 10]) : 0,
+      hold: cluster.supports('pause') || cluster.supports('stall') ? this.pick([0, 20, 60]) : 0,
+    };
+    this.faults = new FaultInjector(cluster, random);
+    this.timeline = new Timeline(cluster, this, random);
+  }
+
+  *play(steps: number): Waiting<void> {
+    const { cluster, timeline } = this;
+    let warnings = cluster.warnings.size;
+    // Nodes that do nothing would never reach the number of steps.
+    for (let instants = 0; cluster.events.length < steps && instants < 4 * steps && !cluster.isOver; instants++) {
+      if (timeline.now >= this.nextEpisode) yield* this.startEpisode(this.pick(this.episodes), this.victim());
+      if (timeline.now >= this.nextRequest) yield* this.request();
+      if (timeline.now >= this.nextResume) yield* this.resume();
+      for (const event of yield* timeline.advance(Math.min(this.nextEpisode, this.nextRequest, this.nextResume))) {
+        if (this.chance(this.odds.duplicate)) timeline.post(event.received);
+        if (event.step.hold !== undefined) this.nextResume = Math.min(this.nextResume, this.within(this.spans.hold));
+        if (event.after !== event.before) yield* this.react(event);
+      }
+      if (cluster.warnings.size > warnings) yield* new Adversary(cluster, this.random).exploit(PLANNED_STEPS);
+      warnings = cluster.warnings.size;
+    }
+    yield* this.faults.endPauses();
+  }
+
+  delayOf({ from, node }: Message): number | undefined {
+    const { delay, jitter, loss } = this.links[this.names.indexOf(from)]?.[this.names.indexOf(node)] ?? CUT;
+    if (this.chance(loss)) return undefined;
+    const spread = !this.isOrdered && this.chance(this.odds.straggler) ? this.pick([1, 3, 8]) : jitter;
+    return Math.ceil(delay * this.timeout) + this.random.below(spread * this.timeout);
+  }
+
+  holdOf(node: string): Step['hold'] {
+    return node === this.slow && this.chance(this.odds.hold) ? this.faults.anyHold() : undefined;
+  }
+
+  /** A random time within the next so many election timeouts. */
+  private within(timeouts: number): number {
+    return this.timeline.now + 1 + this.random.below(timeouts * this.timeout);
+  }
+
+  private victim(): string {
+    return (this.chance(55) ? this.cluster.leaders()[0] : undefined) ?? this.pick(this.names);
+  }
+
+  private setLinks(linkOf: (from: string, to: string) => Link): void {
+    const { names } = this;
+    for (const [i, from] of names.entries()) this.links[i]?.splice(0, names.length, ...names.map((to) => linkOf(from, to)));
+  }
+
+  private *startEpisode(kind: keyof typeof EPISODES, node: string): Waiting<void> {
+    const { cluster, names, timeline } = this;
+    this.nextEpisode = this.within(this.spans.episode);
+    for (const name of names) timeline.setDown(name, false);
+    if (this.odds.hold > 0 && !names.some((name) => cluster.isHeld(name))) this.slow = this.chance(60) ? node : this.pick(names);
+
+    switch (kind) {
+      case 'calm':
+        return this.setLinks(() => FAST);
+      case 'partition': {
+        const side = [node, ...(names.length > 3 && this.chance(50) ? [this.pick(names)] : [])];
+        const across = this.chance(70) ? CUT : this.pick(FAULTY);
+        this.setLinks((from, to) => (side.includes(from) === side.includes(to) ? FAST : across));
+        if (cluster.view(node).state === 'Leader' && this.chance(60)) yield* this.hurry(names.filter((name) => !side.includes(name)));
+        return;
+      }
+      case 'oneWay': {
+        const outward = this.pick(FAULTY);
+        const inward = this.chance(50) ? FAST : this.pick(FAULTY);
+        return this.setLinks((from, to) => (from === node ? outward : to === node ? inward : FAST));
+      }
+      case 'scramble':
+        return this.setLinks(() => (this.chance(55) ? FAST : this.pick(FAULTY)));
+      case 'crash':
+        yield* this.faults.restart(node);
+        return timeline.setDown(node, this.chance(40));
+      case 'blackout':
+        for (const name of names) if (this.chance(80)) yield* cluster.take({ type: 'restart', node: name });
+        return;
+      case 'election':
+        for (let left = this.pick([1, 1, 2]); left > 0; left--) yield* this.hurry(names);
+    }
+  }
+
+  /** Lets one node's clock jump to its next timer. Safety must not depend on clocks, and the run gets more elections for its steps. */
+  private *hurry(names: readonly string[]): Waiting<void> {
+    yield* this.cluster.take({ type: 'timer', node: this.pick(names) });
+  }
+
+  /** Most bugs need a fault just after a change, such as a crash after a vote, or a partition before a commit is announced. */
+  private *react({ step: { node }, before, after }: Event): Waiting<void> {
+    const { cluster, odds } = this;
+    if (after.commitIndex > before.commitIndex && this.chance(odds.compact)) yield* cluster.take({ type: 'compact', node });
+    const isElected = after.state === 'Leader' && before.state !== 'Leader';
+    if (isElected && this.chance(50)) yield* this.submit(node);
+
+    const isRare = after.state !== before.state || after.log.length < before.log.length || after.snapshotIndex > before.snapshotIndex;
+    if (!this.chance(isRare ? 3 * odds.strike : odds.strike)) return;
+    if (this.chance(25)) yield* this.faults.late(node);
+    else yield* this.startEpisode(this.pick(this.episodes), node);
+  }
+
+  private *request(): Waiting<void> {
+    const { cluster } = this;
+    this.nextRequest = this.within(this.spans.request);
+    const type = this.pick(this.requests);
+    const other = this.pick(this.names);
+    const node = this.random.pick(this.chance(85) ? cluster.leaders() : []) ?? other;
+    if (type === 'submit') yield* this.submit(node);
+    else if (type === 'transfer') yield* cluster.take({ type, node, other });
+    else if (type === 'reconfigure')
+      yield* cluster.take({ type: cluster.view(node).members[0].includes(other) ? 'remove' : 'add', node, other });
+    else if (type === 'compact' || this.reads++ < MAX_READS) yield* cluster.take({ type, node: this.chance(50) ? node : other });
+  }
+
+  private *submit(node: string): Waiting<void> {
+    const { cluster } = this;
+    for (let left = this.pick([1, 1, 1, 2, 3]); left > 0 && cluster.clients.commands.length < MAX_COMMANDS; left--)
+      yield* cluster.take({ type: 'submit', node });
+  }
+
+  private *resume(): Waiting<void> {
+    this.nextResume = Number.POSITIVE_INFINITY;
+    if (this.chance(20)) yield* this.faults.endPauses();
+    else if (this.slow !== undefined) yield* this.cluster.finish(this.slow);
+  }
+}
