@@ -157,6 +157,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/test-runners.md'],
     ['docs/four-checks.md'],
     ['docs/raft-kit.md'],
+    ['docs/raft-kit-languages.md'],
     ['docs/pure-bindings.md'],
     ['docs/wide-models.md'],
     ['docs/races.md'],

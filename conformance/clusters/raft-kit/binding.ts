@@ -103,7 +103,7 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
     commandLine: options.commandLine,
     start: (root) =>
       isChild
-        ? childNodes(new ChildDriver(options.command, { constants: { peers: [] }, actions: [], root, timeout }))
+        ? childNodes(new ChildDriver(options.command, { constants: { peers: [] }, actions: [], root, timeout }), options.overlaps === true)
         : new InProcessNodes(options, timeout, warnsOfOverlaps),
   };
   const refuse = (): never => {

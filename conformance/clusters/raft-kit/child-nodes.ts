@@ -41,7 +41,8 @@ function jsonProtocol(driver: ChildDriver): Protocol {
   };
 }
 
-export function childNodes(driver: ChildDriver): Nodes {
+/** @param stallsHandlers whether a handler may be stalled, so that later inputs overlap with it */
+export function childNodes(driver: ChildDriver, stallsHandlers = false): Nodes {
   const due = new Map<string, boolean>();
   let protocol = jsonProtocol(driver);
   function noted(name: string | undefined, result: Output | Failure | undefined): Output | Failure {
@@ -55,7 +56,7 @@ export function childNodes(driver: ChildDriver): Nodes {
     },
     *create(name, names) {
       const version = yield* driver.packedVersion();
-      if (version !== undefined && !(protocol instanceof PackedProtocol)) protocol = new PackedProtocol(driver, version);
+      if (version !== undefined && !(protocol instanceof PackedProtocol)) protocol = new PackedProtocol(driver, version, stallsHandlers);
       return noted(name, yield* protocol.create(name, names));
     },
     *step(name, input) {

@@ -30,19 +30,21 @@ const NO_STATE: Fields = {};
 
 export class PackedProtocol {
   private readonly driver: ChildDriver;
+  private readonly stallsHandlers: boolean;
   private readonly states: Map<string, Fields> = new Map();
   private supports: readonly Feature[] = [];
   /** The answered requests of this cluster. */
   private history: string[] = [];
 
   /** @throws TlaError */
-  constructor(driver: ChildDriver, version: Json) {
+  constructor(driver: ChildDriver, version: Json, stallsHandlers: boolean) {
     if (version !== VERSION) throw new TlaError('config', "The adapter's library is newer than this Lockstep. Update Lockstep");
     this.driver = driver;
+    this.stallsHandlers = stallsHandlers;
   }
 
   *create(name: string, names: readonly string[]): Waiting<Output | Failure> {
-    const request = `${name}\tCreate\t${names.join()}`;
+    const request = `${name}\tCreate\t${this.stallsHandlers ? 1 : 0}\t${names.join()}`;
     if (name === names[0]) this.history = [];
     this.history.push(request);
     const { lines, failure } = yield* this.driver.exchange([request]);

@@ -50,6 +50,8 @@ type Raft[N any] struct {
 	CallTimeout time.Duration
 	// HiddenLog means that Read cannot see Log and CommitIndex. It must then return Applied, and the rules about logs are not checked.
 	HiddenLog bool
+	// NoStalls lets each goroutine run until it blocks, for an adapter whose goroutines share a node without a lock. It hides races.
+	NoStalls bool
 }
 
 // RaftState is the state that the kit checks.
@@ -115,9 +117,9 @@ func (r Raft[N]) serve() error {
 }
 
 func (r Raft[N]) supports() []string {
-	features := []string{"clock", "overlap", "stall", "time"}
+	features := []string{"clock", "overlap", "time"}
 	for name, isSet := range map[string]bool{"acknowledges": r.Acknowledges, "query": r.Query != nil, "transfer": r.Transfer != nil,
-		"compact": r.Compact != nil, "reconfigure": r.Reconfigure != nil, "hiddenLog": r.HiddenLog} {
+		"compact": r.Compact != nil, "reconfigure": r.Reconfigure != nil, "hiddenLog": r.HiddenLog, "stall": !r.NoStalls} {
 		if isSet {
 			features = append(features, name)
 		}

@@ -94,7 +94,9 @@ func (n *raftNode[N]) step(step *raftStep) {
 	case step.overlaps:
 		n.deferred = append(n.deferred, step)
 	default:
-		stalls.world = n.world
+		if !n.NoStalls {
+			stalls.world = n.world
+		}
 		n.inBubble(func() { n.perform(step) })
 		stalls.world = nil
 	}
@@ -134,6 +136,9 @@ func (n *raftNode[N]) begin(step *raftStep) {
 func (n *raftNode[N]) handle(step *raftStep) {
 	// A stall at the handler's first lock would only delay the input, which the search does anyway.
 	bubbles.skipStall()
+	if !stalls.inHandlers {
+		bubbles.neverStall()
+	}
 	switch step.kind {
 	case "Deliver":
 		message := step.packet.message

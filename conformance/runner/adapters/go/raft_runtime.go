@@ -24,27 +24,29 @@ import (
 //
 //go:linkname bubbles runtime.lockstep
 var bubbles struct {
-	run       func(main func())
-	wait      func()       // returns when all other goroutines of the bubble are blocked
-	nextTimer func() int64 // no timer fires before this Unix time in nanoseconds; 0 if there is no timer
-	liveTimer func() int64 // like nextTimer, but exact: it ignores timers that were stopped or postponed
-	skipStall func()       // this goroutine's next stall point does not count
-	onStall   func(pc uintptr, isSkipped bool) (isUserCode bool)
-	onPanic   func(cause any)
-	seed      *uint64
+	run        func(main func())
+	wait       func()       // returns when all other goroutines of the bubble are blocked
+	nextTimer  func() int64 // no timer fires before this Unix time in nanoseconds; 0 if there is no timer
+	liveTimer  func() int64 // like nextTimer, but exact: it ignores timers that were stopped or postponed
+	skipStall  func()       // this goroutine's next stall point does not count
+	neverStall func()       // this goroutine has no stall points
+	onStall    func(pc uintptr, isSkipped bool) (isUserCode bool)
+	onPanic    func(cause any)
+	seed       *uint64
 }
 
 const runtimeAdditions = `
 //go:linkname lockstep
 var lockstep struct {
-	run       func(func())
-	wait      func()
-	nextTimer func() int64
-	liveTimer func() int64
-	skipStall func()
-	onStall   func(uintptr, bool) bool
-	onPanic   func(any)
-	seed      *uint64
+	run        func(func())
+	wait       func()
+	nextTimer  func() int64
+	liveTimer  func() int64
+	skipStall  func()
+	neverStall func()
+	onStall    func(uintptr, bool) bool
+	onPanic    func(any)
+	seed       *uint64
 }
 
 func init() {
@@ -52,6 +54,7 @@ func init() {
 	lockstep.nextTimer = func() int64 { return getg().bubble.timers.wakeTime() }
 	lockstep.liveTimer = lockstepLiveTimer
 	lockstep.skipStall = func() { getg().lockstepSkips = true }
+	lockstep.neverStall = func() { lockstepCount(1) }
 }
 
 func lockstepLiveTimer() (when int64) {

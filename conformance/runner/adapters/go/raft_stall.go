@@ -30,6 +30,8 @@ type stallCounter struct {
 	sites                 map[uintptr]*stallSite
 	world                 *RaftWorld // nil while nothing may stall
 	step, reached, holdAt int
+	// inHandlers is set if the binding says that handlers overlap. Other nodes may rely on getting one input at a time.
+	inHandlers bool
 }
 
 var stalls = stallCounter{sites: map[uintptr]*stallSite{}}

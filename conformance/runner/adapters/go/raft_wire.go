@@ -78,6 +78,7 @@ func (s *raftServer[N]) answer(line string) error {
 	name, kind := rest.text(), rest.text()
 	s.reply, bindingError = raftReply{Lockstep: version}, ""
 	if kind == "Create" {
+		stalls.inHandlers = rest.number() == 1
 		s.create(name, rest.list(), line)
 	} else {
 		s.nodes[name].step(s.decodeStep(kind, rest))

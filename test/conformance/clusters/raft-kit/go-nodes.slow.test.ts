@@ -2,13 +2,14 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { raftBinding } from '../../../../conformance/clusters/raft-kit/index.ts';
+import { type RaftOptions, raftBinding } from '../../../../conformance/clusters/raft-kit/index.ts';
 import type { Input, Nodes, Output } from '../../../../conformance/clusters/raft-kit/nodes.ts';
 import { type Failure, finished, typedAs } from '../../../../conformance/runner/index.ts';
 import { Folder } from '../../cli/support.ts';
 import { realToolchain } from '../../engines/real.ts';
 
 const FOLDER = fileURLToPath(new URL('go', import.meta.url));
+const COMMAND = ['go', 'run', './probe'];
 const NAMES = ['n1', 'n2'];
 const [TICK, RESTART, RESUME] = [{ type: 'Tick' }, { type: 'Restart' }, { type: 'Resume' }] as const;
 const submit = (command: string, timing: Pick<Input, 'after' | 'pause' | 'stall'> = {}): Input => ({ type: 'Submit', command, ...timing });
@@ -20,8 +21,8 @@ beforeEach((ctx) => realToolchain(ctx, 'go'));
 class Probe {
   private readonly nodes: Nodes;
 
-  constructor(command: readonly string[] = ['go', 'run', './probe']) {
-    this.nodes = raftBinding({ command, timeout: 600 }).kit.start(FOLDER);
+  constructor(command: readonly string[] = COMMAND, options: RaftOptions = {}) {
+    this.nodes = raftBinding({ command, timeout: 600, ...options }).kit.start(FOLDER);
     onTestFinished(() => finished(this.nodes.close()));
   }
 
@@ -83,13 +84,21 @@ it('a crash loses only the unsynced writes, even if one sync has overtaken anoth
 });
 
 it('a goroutine stalls before a lock or a send, unless it holds a lock', async () => {
-  const probe = await new Probe().create();
+  const probe = await new Probe(COMMAND, { overlaps: true }).create();
   expect((await probe.step(submit('synchronize'))).status).toMatchObject({ stalls: 7, pauses: 0, paused: 0 });
   for (const [i, word] of ['lock', 'read', 'write', 'select', 'loop'].entries()) {
     expect((await probe.told(submit('synchronize', { stall: i + 1 }))).at(-1)).toBe(word);
     expect((await probe.step(TICK)).status.paused).toBe(1);
     expect((await probe.told(RESUME)).at(-1)).toBe('end');
   }
+});
+
+it('without `overlaps: true` only other goroutines than handlers stall, and with NoStalls none does', async () => {
+  const probe = await new Probe().create();
+  expect((await probe.step(submit('synchronize', { stall: 1 }))).status.paused).toBe(0);
+  expect((await probe.step(submit('background', { stall: 1 }))).status.paused).toBe(1);
+  const exempt = await new Probe([...COMMAND, 'no-stalls']).create();
+  expect((await exempt.step(submit('background', { stall: 1 }))).status.paused).toBe(0);
 });
 
 it('the state arrives whole, however its lists change, and is the same object if nothing has changed', async () => {

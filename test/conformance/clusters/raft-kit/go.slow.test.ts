@@ -1,8 +1,11 @@
 /** The Raft adapter for concurrent Go. The programs are in ./go. */
 import { fileURLToPath } from 'node:url';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { raftBinding } from '../../../../conformance/clusters/raft-kit/index.ts';
+import { libraryFiles } from '../../../../conformance/workflows/init/language.ts';
+import { Folder } from '../../cli/support.ts';
 import { realToolchain } from '../../engines/real.ts';
+import { runIn } from '../../runner/adapters/toolchains.ts';
 import { reportOf } from './planted.ts';
 
 const FOLDER = fileURLToPath(new URL('go', import.meta.url));
@@ -45,4 +48,12 @@ it('a Raft that polls, blocks in calls and persists under its mutex passes, with
 
 it.for(BUGS)('the bug %s breaks %s', async ([bug, rule, schedule]) => {
   expect((await lab([bug], 0, [schedule])).findings).toContainEqual(expect.objectContaining({ rule, isRepeatable: true }));
+});
+
+it('the library compiles in a module for an old version of Go', () => {
+  const folder = new Folder();
+  onTestFinished(() => folder.remove());
+  folder.write({ 'go.mod': 'module old\n\ngo 1.15\n' });
+  for (const { path, text } of [...libraryFiles('go'), ...libraryFiles('go', 'raftPaths')]) folder.write({ [path]: text });
+  expect(runIn(folder.path, ['go', 'build', './lockstep'])).toMatchObject({ code: 0, err: '' });
 });

@@ -8,6 +8,7 @@ import (
 	rand2 "math/rand/v2"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -52,6 +53,8 @@ func (n *node) submit(command string) bool {
 		n.Misapplied(argument)
 	case "synchronize":
 		n.synchronize()
+	case "background":
+		go n.synchronize()
 	case "misuse":
 		n.misuse(argument)
 	case "built":
@@ -158,6 +161,7 @@ func main() {
 			n.tell(m.Method)
 			return m.Method
 		},
+		NoStalls:    slices.Contains(os.Args, "no-stalls"),
 		Submit:      (*node).submit,
 		Query:       func(*node) (string, bool) { return "c1", true },
 		Transfer:    func(n *node, to string) { n.tell(to) },
