@@ -71,10 +71,15 @@ export class Adversary extends Dice {
     }
   }
 
-  /** Like `play`, for a run that has just broken a rule of the second level. */
-  *exploit(steps: number): Waiting<void> {
-    if (this.cluster.warnings.has('OnlyCompleteLogsCanWin')) yield* this.electIncomplete();
-    if (this.chance(50)) yield* this.play(steps);
+  /** A node that has just gone wrong may no longer keep the promises that it has sent, or refuse old requests. So both arrive now. */
+  *exploit(): Waiting<void> {
+    const { cluster } = this;
+    const node = cluster.suspect ?? cluster.events.at(-1)?.step.node;
+    const promises = cluster.messages.filter(({ from, status }) => from === node && status === 'sent');
+    if (this.chance(70)) for (const message of promises.slice(-6)) yield* cluster.take(message);
+    if (node !== undefined && this.chance(70)) yield* this.faults.stale(node);
+    if (cluster.warnings.has('OnlyCompleteLogsCanWin')) yield* this.electIncomplete();
+    cluster.suspect = undefined;
   }
 
   /** Stops as soon as the node leads, so that nobody has its entries yet. */

@@ -4,8 +4,8 @@ import type { Failure, Fields, Waiting } from '../../runner/index.ts';
 import { Clients, isRead } from './clients.ts';
 import { Monitor, type Observation } from './monitor.ts';
 import type { Answer, Feature, Input, Nodes, Output } from './nodes.ts';
-import { isStepRule, PROPERTIES, type RaftRule, WITHOUT_LOGS } from './rules.ts';
-import { hasOverlap, type Step } from './schedule.ts';
+import { isInvariant, isStepRule, PROPERTIES, type RaftRule, WITHOUT_LOGS } from './rules.ts';
+import { hasOverlap, positionOf, type Step } from './schedule.ts';
 import { type Entry, isUpToDate, UNSTARTED, type View, ViewReader } from './view.ts';
 
 export interface Faults {
@@ -89,10 +89,10 @@ class Tracked {
   nextTimer: number = Number.POSITIVE_INFINITY;
   supports: readonly Feature[] = NONE;
   /** The messages to this node, from each sender. */
-  readonly inboxes: ReadonlyMap<string, Message[]>;
+  readonly inboxes: readonly Message[][];
 
   constructor(names: readonly string[]) {
-    this.inboxes = new Map(names.map((name) => [name, []]));
+    this.inboxes = names.map(() => []);
   }
 }
 
@@ -108,6 +108,8 @@ export class Cluster {
   readonly broken: Map<RaftRule, number> = new Map();
   /** Like `broken`, for the second level. It steers the search, so it also has rules that a race may only seem to break. */
   readonly warnings: Map<RaftRule, number> = new Map();
+  /** The node whose step has broken a rule of the second level, until the search has tried to make use of that. */
+  suspect: string | undefined;
   /** Set if the search for an order of the clients' requests has reached its limit. */
   hasUncheckedReads = false;
   /** The number of steps after which the faults ended. */
@@ -129,7 +131,7 @@ export class Cluster {
   mostStalls = 0;
   failure: Failure | undefined;
   isOver = false;
-  private readonly tracked: ReadonlyMap<string, Tracked>;
+  private readonly tracked: readonly Tracked[];
   private readonly reader: ViewReader;
 
   constructor(setup: Setup) {
@@ -138,7 +140,7 @@ export class Cluster {
     this.monitor = new Monitor(names, this.clients.commands);
     this.committed = this.monitor.committed;
     this.reader = new ViewReader(names, features, this.committed);
-    this.tracked = new Map(names.map((name) => [name, new Tracked(names)]));
+    this.tracked = names.map(() => new Tracked(names));
   }
 
   /** @throws TlaError if a node cannot be created */
@@ -186,7 +188,7 @@ export class Cluster {
   }
 
   link(from: string, to: string): Message[] {
-    return this.node(to).inboxes.get(from) ?? [];
+    return this.node(to).inboxes[positionOf(from)] ?? [];
   }
 
   canDeliver({ status }: Message): boolean {
@@ -258,7 +260,7 @@ export class Cluster {
   }
 
   private node(name: string): Tracked {
-    const node = this.tracked.get(name);
+    const node = this.tracked[positionOf(name)];
     if (node === undefined) throw new Error(`internal: there is no node ${name}`);
     return node;
   }
@@ -418,7 +420,7 @@ export class Cluster {
     const { view } = node;
     node.settled = view;
     if (view.log.length <= log.length || view.state === 'Leader') return;
-    for (const leader of this.tracked.values())
+    for (const leader of this.tracked)
       if (leader.view.state === 'Leader' && leader.view.term === view.term)
         leader.replicated = Math.max(view.log.length, leader.replicated);
   }
@@ -429,7 +431,7 @@ export class Cluster {
    */
   private newestLog(node: Tracked): readonly Entry[] {
     let newest = node.settled;
-    for (const { settled } of this.tracked.values()) if (!isUpToDate(newest, settled)) newest = settled;
+    for (const { settled } of this.tracked) if (!isUpToDate(newest, settled)) newest = settled;
     return newest.log;
   }
 
@@ -441,6 +443,7 @@ export class Cluster {
       if (!broken.includes(rule)) continue;
       if (!this.hasRace || !isStepRule(rule)) this.breaks(rule);
       const isWarning = this.hasRace ? rule === 'OnlyCompleteLogsCanWin' && !names.some((name) => this.isHeld(name)) : isStepRule(rule);
+      if (isWarning && !(this.warnings.has(rule) && isInvariant(rule))) this.suspect = observation.node;
       if (isWarning && !this.warnings.has(rule)) this.warnings.set(rule, this.events.length);
     }
   }

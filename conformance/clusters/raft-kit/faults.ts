@@ -3,6 +3,7 @@ import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster, Event, Message } from './cluster.ts';
 import type { Step } from './schedule.ts';
+import { isFork, isUpToDate } from './view.ts';
 
 export class Dice {
   readonly random: Random;
@@ -136,6 +137,15 @@ export class FaultInjector extends Dice {
   *late(node: string): Waiting<void> {
     const some = this.inbox(node).slice(this.chance(40) ? -4 : 0);
     for (let left = Math.min(some.length, this.pick([1, 1, 3, 6])); left > 0; left--) yield* this.cluster.take(this.pick(some));
+  }
+
+  /** Delivers old requests that would harm the node's log if it accepted them. */
+  *stale(node: string): Waiting<void> {
+    const view = this.cluster.view(node);
+    const harmful = this.inbox(node).filter(({ sender }) => sender.state === 'Leader' && !isUpToDate(sender, view));
+    const forks = harmful.filter(({ sender }) => isFork(sender, view));
+    const some = (forks.length > 0 && this.chance(80) ? forks : harmful).slice(-8);
+    for (let left = Math.min(some.length, 4); left > 0; left--) yield* this.cluster.take(this.pick(some));
   }
 
   /** Delivers the messages of earlier terms to one node. */

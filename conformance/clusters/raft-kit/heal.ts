@@ -58,14 +58,15 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
   if (cluster.isOver) return;
   let next = cluster.messages.length;
   let leaders = 0;
+  let mayWait = true;
   const names = yield* endFaults(cluster, down);
   const random = new Random(1);
   const unseen = cluster.supports('hiddenLog') ? cluster.oldCommands : 0;
   const heartbeats = HEARTBEATS + 2 * Math.max(unseen, ...names.map((name) => cluster.view(name).log.length));
 
   function* round(type: 'timer' | 'submit', node: string): Waiting<void> {
-    // Waiting helps code that batches its messages, and harms code with very short timeouts.
-    const take = random.below(4) > 0 ? 'takeAndWait' : 'take';
+    // Waiting helps code that batches its messages, and harms code with very short timeouts. So the last attempts do not wait.
+    const take = random.below(4) > 0 && mayWait && cluster.messages.length - next < DELIVERIES * names.length ? 'takeAndWait' : 'take';
     yield* cluster[take]({ type, node });
     for (let left = DELIVERIES * names.length; left > 0; left--) {
       const message = cluster.messages[next];
@@ -91,6 +92,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
   }
 
   for (let timeouts = TIMEOUTS * names.length; timeouts > 0 && leaders < LEADERS; timeouts--) {
+    mayWait = 2 * timeouts > TIMEOUTS * names.length && leaders < LEADERS - 2;
     const leader = cluster.leaders().find((name) => names.includes(name));
     let beat = 0;
     for (; leader !== undefined && beat < heartbeats && cluster.view(leader).state === 'Leader'; beat++) {

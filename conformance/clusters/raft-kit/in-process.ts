@@ -19,7 +19,7 @@ type Handled = Exclude<Input, { type: 'Restart' }>;
 
 /** A node between two restarts. */
 interface Life<N> {
-  readonly node: N;
+  node: N;
   readonly names: readonly string[];
   readonly work: Work;
   readonly clock: Clock;
@@ -43,6 +43,10 @@ function nextTimer(clock: Clock): number {
   return due - clock.now;
 }
 
+function emptied<T>(items: T[]): readonly T[] {
+  return items.length === 0 ? [] : items.splice(0);
+}
+
 function fireTimer(clock: Clock): void {
   const [timer] = clock.pending();
   if (timer !== undefined) clock.fire(timer);
@@ -56,6 +60,7 @@ function looksLikeBug(error: unknown): error is Error {
 export class InProcessNodes<N, M> implements Nodes {
   readonly refusals: Map<Input['type'], string> = new Map();
   readonly suspectRefusals: Map<Input['type'], Error> = new Map();
+  isAsync = false;
   private readonly adapter: RaftAdapter<N, M>;
   private readonly seconds: number;
   private readonly tracker: Tracker = new Tracker();
@@ -67,7 +72,7 @@ export class InProcessNodes<N, M> implements Nodes {
   private calls = 0;
   private transportError: TlaError | undefined;
   /** The pauses of the current step so far, and the number of the pause to hold. */
-  private pauses = { reached: 0, held: 0 };
+  private readonly pauses = { reached: 0, held: 0 };
 
   constructor(adapter: RaftAdapter<N, M>, seconds: number, excusesOverlaps: boolean) {
     this.excusesOverlaps = excusesOverlaps;
@@ -87,12 +92,37 @@ export class InProcessNodes<N, M> implements Nodes {
   *create(name: string, names: readonly string[]): Waiting<Output | Failure> {
     yield* this.remove(name);
     const clock = new Clock(Random.forRun(1, names.indexOf(name)));
-    return yield* this.observed(this.begin(name, names, clock, new Map(), (world) => this.adapter.create(world)));
+    try {
+      return yield* this.observe(yield* this.begin(name, names, clock, new Map(), (world) => this.adapter.create(world)));
+    } catch (error) {
+      return this.failureOf(error);
+    }
   }
 
-  step(name: string, input: Input): Waiting<Output | Failure> {
-    this.pauses = { reached: 0, held: input.pause ?? 0 };
-    return this.observed(this.act(name, input));
+  *step(name: string, input: Input): Waiting<Output | Failure> {
+    const life = this.lives.get(name);
+    if (life === undefined) throw new Error(`internal: there is no node ${name}`);
+    const { work, clock, overlapping } = life;
+    this.pauses.reached = 0;
+    this.pauses.held = input.pause ?? 0;
+    try {
+      if (input.type === 'Restart') return yield* this.observe(yield* this.restart(name, life));
+      if (input.overlaps) {
+        overlapping.push(input);
+        if (this.excusesOverlaps) this.excused.add(life);
+        return yield* this.observe(life);
+      }
+      if (overlapping.length > 0) for (const earlier of overlapping.splice(0)) this.start(life, earlier);
+
+      const time = input.after ?? (input.type === 'Wait' ? WAIT_MS : 0);
+      if (input.type === 'Wait' || (time > 0 && nextTimer(clock) <= time)) yield* this.pass(life, time);
+      else clock.now += time;
+      if (input.type !== 'Wait') this.start(life, input);
+      if (!this.isIdle(work)) yield* this.settle(work);
+      return yield* this.observe(life);
+    } catch (error) {
+      return this.failureOf(error);
+    }
   }
 
   isDue(name: string): boolean {
@@ -130,7 +160,9 @@ export class InProcessNodes<N, M> implements Nodes {
     durable: Map<string, unknown>,
     make: (world: RaftWorld<M>) => N | Promise<N>,
   ): Waiting<Life<N>> {
-    const parts: Omit<Life<N>, 'node'> = {
+    const life: Life<N> = {
+      // It is set below, because the node needs its world first.
+      node: typedAs(undefined),
       names,
       clock,
       work: new Work(false, clock),
@@ -142,58 +174,46 @@ export class InProcessNodes<N, M> implements Nodes {
       overlapping: [],
     };
     const pause = (): Promise<void> =>
-      ++this.pauses.reached === this.pauses.held ? new Promise((resolve) => parts.paused.push(resolve)) : Promise.resolve();
+      ++this.pauses.reached === this.pauses.held ? new Promise((resolve) => life.paused.push(resolve)) : Promise.resolve();
     const world: RaftWorld<M> = {
       node: name,
       pause,
       disk: diskOf(durable, pause),
       peers: names.filter((peer) => peer !== name),
-      send: (to, message) => void parts.outbox.push({ to, message: { body: this.copied(message) } }),
+      send: (to, message) => void life.outbox.push({ to, message: { body: this.copied(message) } }),
       call: (to, request) => {
         const id = ++this.calls;
-        parts.outbox.push({ to, message: { body: this.copied(request), request: id } });
+        life.outbox.push({ to, message: { body: this.copied(request), request: id } });
         return new Promise((resolve, reject) => {
           const timer = clock.set(() => reject(new Error(`the call from ${name} to ${to} got no reply`)), CALL_TIMEOUT_MS);
-          parts.calls.set(id, (reply) => {
+          life.calls.set(id, (reply) => {
             timer.close();
             resolve(typedAs(reply));
           });
         });
       },
     };
-    const life = { ...parts, node: yield* this.finish(parts.work, 'create or restart', () => make(world)) };
+    life.node = yield* this.finish(life.work, 'create or restart', () => make(world));
     this.lives.set(name, life);
     return life;
   }
 
-  private *act(name: string, input: Input): Waiting<Life<N>> {
-    const life = this.lives.get(name);
-    if (life === undefined) throw new Error(`internal: there is no node ${name}`);
-    const { node, names, work, clock } = life;
-    if (input.type === 'Restart') {
-      const newClock = new Clock(clock.random);
-      newClock.now = clock.now + 1;
-      return yield* this.begin(name, names, newClock, new Map(life.durable), (world) =>
-        this.adapter.restart ? this.adapter.restart(node, world) : node,
-      );
+  private restart(name: string, { node, names, clock: old, durable }: Life<N>): Waiting<Life<N>> {
+    const { adapter } = this;
+    const clock = new Clock(old.random);
+    clock.now = old.now + 1;
+    return this.begin(name, names, clock, new Map(durable), (world) => (adapter.restart ? adapter.restart(node, world) : node));
+  }
+
+  /** Lets time pass, and fires the timers that become due. */
+  private *pass({ work, clock }: Life<N>, milliseconds: number): Waiting<void> {
+    const end = clock.now + milliseconds;
+    for (;;) {
+      if (!this.isIdle(work)) yield* this.settle(work);
+      if (clock.now + nextTimer(clock) > end) break;
+      this.tracker.run(work, () => fireTimer(clock));
     }
-    if (input.overlaps) {
-      life.overlapping.push(input);
-      if (this.excusesOverlaps) this.excused.add(life);
-      return life;
-    }
-    if (life.overlapping.length > 0) for (const earlier of life.overlapping.splice(0)) this.start(life, earlier);
-    if (input.after !== undefined) {
-      const end = clock.now + input.after;
-      while (clock.now + nextTimer(clock) <= end) {
-        this.tracker.run(work, () => fireTimer(clock));
-        if (!this.isIdle(work)) yield* this.settle(work);
-      }
-      clock.now = end;
-    }
-    this.start(life, input);
-    if (!this.isIdle(work)) yield* this.settle(work);
-    return life;
+    clock.now = end;
   }
 
   /** A handler may wait for later messages, so its promise is not awaited. */
@@ -263,7 +283,7 @@ export class InProcessNodes<N, M> implements Nodes {
       case 'Resume':
         return paused.shift()?.();
       case 'Wait':
-        return input.after === undefined ? clock.advance(WAIT_MS) : undefined;
+        return undefined;
       case 'Tick':
         return adapter.tick ? adapter.tick(node) : fireTimer(clock);
       case 'Deliver': {
@@ -282,28 +302,31 @@ export class InProcessNodes<N, M> implements Nodes {
     }
   }
 
-  private *observed(step: Waiting<Life<N>>): Waiting<Output | Failure> {
-    try {
-      const life = yield* step;
-      const pauses = this.pauses.reached;
-      // `read` may use the storage, and must not be held.
-      this.pauses.held = 0;
-      const { node, work, outbox, answers, paused } = life;
-      const variables =
-        paused.length > 0 ? yield* this.readInPause(life) : variablesOf(yield* this.finish(work, 'read', () => this.adapter.read(node)));
-      this.throwTransportError();
-      const next = Math.max(1, nextTimer(life.clock));
-      return {
-        variables,
-        sent: outbox.splice(0),
-        status: { supports: this.supports, answers: answers.splice(0), pauses, paused: paused.length, due: next <= WAIT_MS, next },
-      };
-    } catch (error) {
-      this.pauses.held = 0;
-      this.throwTransportError();
-      if (error instanceof TlaError) throw error;
-      return { error: messageOf(error), cause: error };
+  private *observe(life: Life<N>): Waiting<Output> {
+    const { node, work, outbox, answers, paused } = life;
+    const pauses = this.pauses.reached;
+    // `read` may use the storage, and must not be held.
+    this.pauses.held = 0;
+    let variables: Fields;
+    if (paused.length > 0) variables = yield* this.readInPause(life);
+    else {
+      const state = this.tracker.run(work, () => this.adapter.read(node));
+      const isReady = this.isIdle(work) && !isAnyPromise(state);
+      variables = variablesOf(isReady ? state : yield* this.finish(work, 'read', () => state));
     }
+    this.throwTransportError();
+
+    const next = Math.max(1, nextTimer(life.clock));
+    const status = { supports: this.supports, answers: emptied(answers), pauses, paused: paused.length, due: next <= WAIT_MS, next };
+    return { variables, status, sent: emptied(outbox) };
+  }
+
+  /** @throws the errors of the binding and of the kit, which are not the node's bugs */
+  private failureOf(error: unknown): Failure {
+    this.pauses.held = 0;
+    this.throwTransportError();
+    if (error instanceof TlaError) throw error;
+    return { error: messageOf(error), cause: error };
   }
 
   /** During a pause, `read` may wait for a lock, or fail on a half-updated state. */
@@ -345,6 +368,7 @@ export class InProcessNodes<N, M> implements Nodes {
   /** Lets promises, file operations and timers without delay finish. @throws the error of a promise that nothing handles */
   private *settle(work: Work): Waiting<void> {
     const { tracker, seconds } = this;
+    this.isAsync ||= work.hasTasks;
     const isBusy = work.hasTasks || tracker.run(work, () => work.clock?.step());
     if (isBusy && !(yield* tracker.drain(work, seconds, () => false))) throw new Error(`the step did not end within ${seconds} s`);
     yield* tracker.settle(work, seconds);

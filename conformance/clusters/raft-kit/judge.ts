@@ -25,7 +25,7 @@ import { findModule, packageRoot } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Cluster, Goal } from './cluster.ts';
 import type { Observation } from './monitor.ts';
-import { PROPERTIES, type RaftRule } from './rules.ts';
+import { isInvariant, PROPERTIES, type RaftRule } from './rules.ts';
 import type { View } from './view.ts';
 
 export const specPath = (): string => join(packageRoot(), 'spec/raft-kit/RaftService.tla');
@@ -47,11 +47,8 @@ export function definitionOf(name: string): { readonly place: string; readonly c
   return { place: formatLoc(loc), comment: (loc.source.text.split('\n')[loc.line - 2] ?? '').replace('\\*', '').trim() };
 }
 
-const INVARIANT =
-  /Safety$|^(LogMatching|LeaderCompleteness|CommitIndexWithinLog|OnlyCompleteLogsCanWin|AppliesInOrder|AcknowledgedIsKept|MembersFollowLog)$/;
-
 export function configText(names: readonly string[], rules: readonly RaftRule[], next: string): string {
-  const checks = rules.map((rule) => `${INVARIANT.test(rule) ? 'INVARIANT' : 'PROPERTY'} ${rule}`);
+  const checks = rules.map((rule) => `${isInvariant(rule) ? 'INVARIANT' : 'PROPERTY'} ${rule}`);
   const constants = names.map((name) => `${name} = ${name}`);
   return [
     next,

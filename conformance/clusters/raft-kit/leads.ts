@@ -59,7 +59,7 @@ export class Leads {
     for (const [position, event] of events.slice(0, Math.min(this.maxLength, events.length - Number(isOver))).entries()) {
       views.set(event.step.node, event.after);
       hasRace ||= event.step.hold !== undefined;
-      const rules = [...warnings].flatMap(([rule, length]) => (length === position + 1 ? [rule] : []));
+      const rules = warnings.size === 0 ? [] : [...warnings].flatMap(([rule, length]) => (length === position + 1 ? [rule] : []));
       if (mayHaveForgotten(events[position - 1], event))
         note(`forgot ${factOf(event, [...views.values()])}`, position + 1, groupOf(this.hazards, 'forgot'));
       // A run that starts with a race cannot be judged at the second level.
@@ -83,10 +83,11 @@ function hazardsOf({ before, after, replicated }: Event, views: readonly View[])
   const isElected = after.state === 'Leader' && before.state !== 'Leader';
   const forks = isElected ? views.filter((view) => isFork(after, view)) : [];
   const isOverwritten = after.log.length < replicated && (isElected || after.log.length < before.log.length);
-  const configurations = new Set(views.map(({ members }) => members.join(' '))).size;
-  const hasNewMembers = after.members.join(' ') !== before.members.join(' ');
+  const isUniform = views.every(({ members }) => members === before.members);
+  const configurations = isUniform ? 1 : new Set(views.map(({ members }) => members.join(' '))).size;
+  const hasNewMembers = after.members !== before.members;
   const needSnapshot =
-    after.state === 'Leader'
+    after.state === 'Leader' && after.snapshotIndex > 0
       ? views.filter((view) => view.log[after.snapshotIndex - 1]?.term !== after.log[after.snapshotIndex - 1]?.term)
       : [];
   return [

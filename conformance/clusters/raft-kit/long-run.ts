@@ -10,7 +10,7 @@ import type { Waiting } from '../../runner/index.ts';
 import { Adversary } from './adversary.ts';
 import type { Cluster, Event, Message } from './cluster.ts';
 import { Dice, FaultInjector } from './faults.ts';
-import type { Step } from './schedule.ts';
+import { positionOf, type Step } from './schedule.ts';
 import { type Conditions, Timeline } from './timeline.ts';
 
 /** One direction of a link. A message takes `delay` and up to `jitter` more, in election timeouts. `loss` is in percent. */
@@ -50,8 +50,6 @@ const REQUESTS = { submit: [8], compact: [0, 2, 6], query: [0, 0, 4], transfer: 
 const MAX_COMMANDS = 60;
 /** Each answered read starts a search of the whole history. */
 const MAX_READS = 12;
-/** The plans get this many steps to turn a broken rule of the second level into harm. */
-const PLANNED_STEPS = 40;
 
 export class LongRun extends Dice implements Conditions {
   readonly timeout: number;
@@ -103,7 +101,6 @@ export class LongRun extends Dice implements Conditions {
 
   *play(steps: number): Waiting<void> {
     const { cluster, timeline } = this;
-    let warnings = cluster.warnings.size;
     // Nodes that do nothing would never reach the number of steps.
     for (let instants = 0; cluster.events.length < steps && instants < 4 * steps && !cluster.isOver; instants++) {
       if (timeline.now >= this.nextEpisode) yield* this.startEpisode(this.pick(this.episodes), this.victim());
@@ -114,14 +111,13 @@ export class LongRun extends Dice implements Conditions {
         if (event.step.hold !== undefined) this.nextResume = Math.min(this.nextResume, this.within(this.spans.hold));
         if (event.after !== event.before) yield* this.react(event);
       }
-      if (cluster.warnings.size > warnings) yield* new Adversary(cluster, this.random).exploit(PLANNED_STEPS);
-      warnings = cluster.warnings.size;
+      if (cluster.suspect !== undefined) yield* new Adversary(cluster, this.random).exploit();
     }
     yield* this.faults.endPauses();
   }
 
   delayOf({ from, node }: Message): number | undefined {
-    const { delay, jitter, loss } = this.links[this.names.indexOf(from)]?.[this.names.indexOf(node)] ?? CUT;
+    const { delay, jitter, loss } = this.links[positionOf(from)]?.[positionOf(node)] ?? CUT;
     if (this.chance(loss)) return undefined;
     const spread = !this.isOrdered && this.chance(this.odds.straggler) ? this.pick([1, 3, 8]) : jitter;
     return Math.ceil(delay * this.timeout) + this.random.below(spread * this.timeout);
@@ -158,6 +154,7 @@ export class LongRun extends Dice implements Conditions {
         const side = [node, ...(names.length > 3 && this.chance(50) ? [this.pick(names)] : [])];
         const across = this.chance(70) ? CUT : this.pick(FAULTY);
         this.setLinks((from, to) => (side.includes(from) === side.includes(to) ? FAST : across));
+        if (this.chance(50)) yield* this.submit(node);
         if (cluster.view(node).state === 'Leader' && this.chance(60)) yield* this.hurry(names.filter((name) => !side.includes(name)));
         return;
       }
@@ -190,10 +187,12 @@ export class LongRun extends Dice implements Conditions {
     if (after.commitIndex > before.commitIndex && this.chance(odds.compact)) yield* cluster.take({ type: 'compact', node });
     const isElected = after.state === 'Leader' && before.state !== 'Leader';
     if (isElected && this.chance(50)) yield* this.submit(node);
+    if (isElected && this.chance(odds.straggler)) yield* this.faults.flood(node);
 
-    const isRare = after.state !== before.state || after.log.length < before.log.length || after.snapshotIndex > before.snapshotIndex;
+    const isRare =
+      after.state !== before.state || after.log.at(-1)?.term !== before.log.at(-1)?.term || after.snapshotIndex > before.snapshotIndex;
     if (!this.chance(isRare ? 3 * odds.strike : odds.strike)) return;
-    if (this.chance(25)) yield* this.faults.late(node);
+    if (this.chance(25)) yield* this.chance(50) ? this.faults.late(node) : this.faults.stale(node);
     else yield* this.startEpisode(this.pick(this.episodes), node);
   }
 

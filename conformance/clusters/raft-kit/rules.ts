@@ -67,3 +67,11 @@ export function isLiveness(rule: RaftRule): boolean {
 export function isStepRule(rule: RaftRule): boolean {
   return STEP_RULES.some((name) => name === rule);
 }
+
+const INVARIANT =
+  /Safety$|^(LogMatching|LeaderCompleteness|CommitIndexWithinLog|OnlyCompleteLogsCanWin|AppliesInOrder|AcknowledgedIsKept|MembersFollowLog)$/;
+
+/** Whether the rule is about a state, and not about a step. */
+export function isInvariant(rule: RaftRule): boolean {
+  return INVARIANT.test(rule);
+}

@@ -29,11 +29,20 @@ export interface Schedule {
   readonly isOnClock?: boolean | undefined;
 }
 
-export const MAX_NODES = 7;
-
 /** Many implementations need numbers as ids, and these names are easy to convert. */
+const NAMES: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];
+
+export const MAX_NODES: number = NAMES.length;
+
 export function namesOf(size: number): readonly string[] {
-  return Array.from({ length: size }, (_, i) => `n${i + 1}`);
+  return NAMES.slice(0, size);
+}
+
+const CODE_OF_1 = '1'.charCodeAt(0);
+
+/** 0 for n1, and so on. */
+export function positionOf(name: string): number {
+  return name.charCodeAt(1) - CODE_OF_1;
 }
 
 export function hasOverlap(steps: readonly Step[]): boolean {

@@ -15,10 +15,11 @@ import { hasHandedOver, heal } from './heal.ts';
 import { Judge } from './judge.ts';
 import { Leads } from './leads.ts';
 import { LongRun } from './long-run.ts';
+import { withFewerCopies } from './near-miss.ts';
 import type { Feature, Nodes } from './nodes.ts';
 import { isLiveness, isStepRule, isTimed, type RaftRule } from './rules.ts';
 import { hasOverlap, namesOf, type Schedule, type Step, withoutOverlaps } from './schedule.ts';
-import { eventsUpTo, shrink } from './shrink.ts';
+import { eventsUpTo, repeat, shrink } from './shrink.ts';
 import { Tally } from './tally.ts';
 import { healOnClock, measureTimeout, USUAL_TIMEOUT } from './timing.ts';
 
@@ -47,6 +48,8 @@ const CONFIRMATIONS = 3;
 const JUDGE_EVERY = 400;
 /** One long run in this many goes on to the check that the leader stays. */
 const WATCH_EVERY = 32;
+/** At most one near miss is followed up for this many planned runs. */
+const FOLLOW_UP_EVERY = 4;
 /** A long run has this many times the steps of a planned one. */
 const LONG_DEPTH = 6;
 /** The steps for shrinking a finding. Faster nodes get a multiple. */
@@ -72,8 +75,8 @@ function sizeOf(steps: readonly Step[]): number {
 }
 
 /** After a removal, a cluster may need any node, and the removed node may disturb it for ever. */
-function hasRemoval({ events }: Cluster): boolean {
-  return events.some(({ step }) => step.type === 'remove');
+function hasRemoval(run: Cluster): boolean {
+  return run.supports('reconfigure') && run.events.some(({ step }) => step.type === 'remove');
 }
 
 /** The most nodes that a cluster can do without. */
@@ -112,6 +115,7 @@ export class Search {
   private readonly onStep: () => void;
   private readonly judges: Map<number, Judge> = new Map();
   private lastFinding = Number.POSITIVE_INFINITY;
+  private followUps = 0;
   /** The length of each finding before it was shrunk. */
   private readonly fullLengths: Map<RaftRule, number> = new Map();
   /** The nodes' election timeout, once it has been measured. */
@@ -154,9 +158,9 @@ export class Search {
    */
   private get pace(): number {
     const { kit, features } = this;
-    // Only Go's library can stall, and only async JavaScript can overlap.
+    // Only Go's library can stall.
     if (kit.isChild) return features.has('stall') ? 4 : 1;
-    return features.has('overlap') ? 2 : 12;
+    return this.nodes.isAsync ? 2 : 12;
   }
 
   private *generate(): Waiting<void> {
@@ -180,7 +184,9 @@ export class Search {
     const lead = leads.choose(random);
     const size = (n < kit.sizes.length ? kit.sizes[n] : random.pick(kit.sizes)) ?? 3;
     const run = yield* this.replay(lead ?? { size, steps: [] });
-    yield* new Adversary(run, random).play(Math.ceil(lead === undefined ? budget.depth : budget.depth / 2));
+    const adversary = new Adversary(run, random);
+    if (run.suspect !== undefined && adversary.chance(50)) yield* adversary.exploit();
+    yield* adversary.play(Math.ceil(lead === undefined ? budget.depth : budget.depth / 2));
     leads.learn(run);
 
     const isSuspect = this.isOpen('HandoverEnds') && hasHandedOver(run, run.leaders()[0]);
@@ -190,9 +196,10 @@ export class Search {
     if (n % HEAL_EVERY === 1 && !isSuspect && this.checksTime(run)) yield* healOnClock(run, down, false);
     else if (heals && this.isOpen('Progress')) yield* heal(run, down);
 
-    if (n % REPEAT_EVERY === 0) yield* this.repeat(run);
+    if (n % REPEAT_EVERY === 0) yield* this.checkDeterminism(run);
     if (n % JUDGE_EVERY === 0 || budget.audit === 'all') this.confirmSample(run, n === 0);
     yield* this.record(run, 'planned');
+    yield* this.followUp(run, random);
   }
 
   private *longRun(n: number): Waiting<void> {
@@ -207,8 +214,21 @@ export class Search {
     if (n % HEAL_EVERY !== 1 && this.checksTime(run)) yield* healOnClock(run, down, watches);
     else if (this.isOpen('Progress')) yield* heal(run, down);
 
-    if (n % JUDGE_EVERY === 1) yield* this.repeat(run);
+    if (n % JUDGE_EVERY === 1) yield* this.checkDeterminism(run);
     if (n % JUDGE_EVERY === 1 || budget.audit === 'all') this.confirmSample(run, false);
+    yield* this.record(run, 'long');
+    yield* this.followUp(run, random);
+  }
+
+  private *followUp(missed: Cluster, random: Random): Waiting<void> {
+    // A correct node may lose entries in every run, if it shows them before they are stored.
+    if (missed.isOver || missed.supports('hiddenLog') || this.followUps * FOLLOW_UP_EVERY > this.tally.runs) return;
+    const events = withFewerCopies(missed, random);
+    if (events === undefined) return;
+    this.followUps += 1;
+    const run = yield* this.replay({ size: missed.setup.names.length, steps: [] });
+    yield* repeat(run, events, true);
+    yield* new Adversary(run, random).exploit();
     yield* this.record(run, 'long');
   }
 
@@ -270,7 +290,7 @@ export class Search {
   }
 
   /** Notices code that is not deterministic. */
-  private *repeat({ events, setup, failure }: Cluster): Waiting<void> {
+  private *checkDeterminism({ events, setup, failure }: Cluster): Waiting<void> {
     if (failure !== undefined || !this.isDeterministic) return;
     const again = yield* this.replay({ size: setup.names.length, steps: events.map(({ step }) => step) });
     this.isDeterministic = events.every((event, at) => isSameEvent(event, again.events[at]));

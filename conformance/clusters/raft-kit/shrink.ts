@@ -105,7 +105,7 @@ function hasEffect({ step: { type, hold }, before, after, answers }: Event): boo
  * Removing a step changes the numbers of later messages, so a message is found by the step that sent it.
  * @param isLoose if that step is gone, the newest message between the two nodes is delivered instead
  */
-function* repeat(run: Cluster, events: readonly Event[], isLoose: boolean): Waiting<void> {
+export function* repeat(run: Cluster, events: readonly Event[], isLoose: boolean): Waiting<void> {
   const twins = new Map<Message, Message | undefined>();
   for (const event of events) {
     const { received, sent } = event;
