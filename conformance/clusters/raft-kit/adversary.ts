@@ -107,7 +107,11 @@ export class Adversary extends Dice {
       const canWin = view.members.every((members) => isMajority([node, ...voters], members));
       if (!canWin || cluster.committed.every(({ term }, at) => view.log[at]?.term === term)) continue;
       if (view.state === 'Leader') yield* cluster.take({ type: 'restart', node });
-      return yield* this.campaign(node, [node, ...voters]);
+      yield* this.campaign(node, [node, ...voters]);
+      // If the logs are hidden, the loss shows only when the new leader applies something else.
+      for (let rounds = cluster.supports('hiddenLog') ? 3 : 0; rounds > 0; rounds--)
+        yield* this.round({ type: 'submit', node }, [node, ...voters]);
+      return;
     }
   }
 

@@ -83,6 +83,8 @@ class Tracked {
   variables: Fields | undefined;
   /** The last view outside a pause. Only this view is judged, because a paused node may be half updated. */
   settled: View = UNSTARTED;
+  /** If the log is guessed, the last judged view. */
+  certain: View = UNSTARTED;
   replicated = 0;
   paused = 0;
   isOverlapping = false;
@@ -102,7 +104,8 @@ export class Cluster {
   readonly messages: Message[] = [];
   readonly clients: Clients = new Clients();
   readonly initial: Map<string, View> = new Map();
-  readonly monitor: Monitor;
+  /** Checks what the nodes show. It is the same as `guide`, unless the logs are guessed. */
+  monitor: Monitor;
   readonly committed: readonly Entry[];
   /** The number of steps after which each rule was first broken. */
   readonly broken: Map<RaftRule, number> = new Map();
@@ -132,13 +135,16 @@ export class Cluster {
   failure: Failure | undefined;
   isOver = false;
   private readonly tracked: readonly Tracked[];
+  /** Checks all that the search knows, to find where it should go on. */
+  private readonly guide: Monitor;
   private readonly reader: ViewReader;
 
   constructor(setup: Setup) {
     const { names, features } = setup;
     this.setup = setup;
     this.monitor = new Monitor(names, this.clients.commands);
-    this.committed = this.monitor.committed;
+    this.guide = this.monitor;
+    this.committed = this.guide.committed;
     this.reader = new ViewReader(names, features, this.committed);
     this.tracked = names.map(() => new Tracked(names));
   }
@@ -436,16 +442,30 @@ export class Cluster {
   }
 
   private check(observation: Observation): void {
-    const { names } = this.setup;
-    const broken = this.monitor.observe(observation);
-    if (broken.length === 0) return;
-    for (const rule of this.supports('hiddenLog') ? WITHOUT_LOGS : PROPERTIES) {
-      if (!broken.includes(rule)) continue;
-      if (!this.hasRace || !isStepRule(rule)) this.breaks(rule);
-      const isWarning = this.hasRace ? rule === 'OnlyCompleteLogsCanWin' && !names.some((name) => this.isHeld(name)) : isStepRule(rule);
-      if (isWarning && !(this.warnings.has(rule) && isInvariant(rule))) this.suspect = observation.node;
-      if (isWarning && !this.warnings.has(rule)) this.warnings.set(rule, this.events.length);
+    const suspected = this.guide.observe(observation);
+    const broken = this.supports('guessedLog') ? this.checkWithoutGuess(observation) : suspected;
+    if (broken.length + suspected.length === 0) return;
+    for (const rule of PROPERTIES) {
+      const isVisible = !this.supports('hiddenLog') || WITHOUT_LOGS.includes(rule);
+      if (isVisible && broken.includes(rule) && !(this.hasRace && isStepRule(rule))) this.breaks(rule);
+      if ((isVisible || this.supports('guessedLog')) && suspected.includes(rule)) this.warn(rule, observation.node);
     }
+  }
+
+  private checkWithoutGuess(observation: Observation): readonly RaftRule[] {
+    const node = this.node(observation.node);
+    if (this.monitor === this.guide) this.monitor = new Monitor(this.setup.names, this.clients.commands);
+    node.certain = this.reader.withoutGuess(observation.view, node.certain);
+    return this.monitor.observe({ ...observation, view: node.certain });
+  }
+
+  private warn(rule: RaftRule, node: string): void {
+    if (!isStepRule(rule) && !this.supports('guessedLog')) return;
+    // A race makes most rules for steps seem broken.
+    if (this.hasRace && (!isInvariant(rule) || this.setup.names.some((name) => this.isHeld(name)))) return;
+    if (this.warnings.has(rule) && isInvariant(rule)) return;
+    this.suspect = node;
+    if (!this.warnings.has(rule)) this.warnings.set(rule, this.events.length);
   }
 
   private checkReads(): void {

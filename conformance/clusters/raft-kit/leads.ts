@@ -42,19 +42,38 @@ export class Leads {
     return parseSchedule(rarest.way);
   }
 
-  learn({ events, initial, warnings, isOver }: Cluster): void {
+  /** Learning all facts of a long run would take longer than the run. A rule that it breaks may be the only trace of a bug, though. */
+  learnWarnings(run: Cluster): void {
+    for (const [rule, length] of run.isOver ? [] : run.warnings) {
+      const event = run.events[length - 1];
+      if (event === undefined) continue;
+      this.note(`${rule} ${run.initial.size} ${factOf(event, [])}`, run, length, groupOf(this.warnings, rule));
+    }
+  }
+
+  private note(fact: string, { events, initial }: Cluster, length: number, list: Lead[]): Lead {
+    let lead = this.byFact.get(fact);
+    if (lead === undefined) {
+      lead = { way: '', length: Number.POSITIVE_INFINITY, visits: 0 };
+      list.push(lead);
+      this.byFact.set(fact, lead);
+    }
+    if (length < lead.length) {
+      lead.length = length;
+      lead.way = scheduleText({ size: initial.size, steps: events.slice(0, length).map(({ step }) => step) });
+    }
+    return lead;
+  }
+
+  learn(run: Cluster): void {
+    const { events, initial, warnings, isOver } = run;
     const views = new Map(initial);
     const seen = new Set<string>();
     let hasRace = false;
     const note = (fact: string, length: number, list: Lead[]): void => {
-      const lead = this.byFact.get(fact) ?? { way: '', length: Number.POSITIVE_INFINITY, visits: 0 };
-      if (!this.byFact.has(fact)) list.push(lead);
-      this.byFact.set(fact, lead);
+      const lead = this.note(fact, run, length, list);
       if (!seen.has(fact)) lead.visits += 1;
       seen.add(fact);
-      if (length >= lead.length) return;
-      lead.length = length;
-      lead.way = scheduleText({ size: views.size, steps: events.slice(0, length).map(({ step }) => step) });
     };
     for (const [position, event] of events.slice(0, Math.min(this.maxLength, events.length - Number(isOver))).entries()) {
       views.set(event.step.node, event.after);

@@ -22,12 +22,13 @@ interface Link {
 
 const FAST: Link = { delay: 0, jitter: 0.04, loss: 0 };
 const CUT: Link = { delay: 0, jitter: 0, loss: 100 };
+const UNEVEN: Link = { delay: 0, jitter: 0.6, loss: 0 };
 const FAULTY: readonly Link[] = [
   CUT,
   { delay: 0, jitter: 0.1, loss: 40 },
   { delay: 0.3, jitter: 0, loss: 0 },
   { delay: 0.9, jitter: 0, loss: 0 },
-  { delay: 0, jitter: 0.6, loss: 0 },
+  UNEVEN,
   { delay: 0, jitter: 1.5, loss: 30 },
   { delay: 1, jitter: 5, loss: 30 },
 ];
@@ -40,7 +41,8 @@ const EPISODES = {
   scramble: [1, 3],
   crash: [0, 1, 3],
   blackout: [0, 0, 0, 1],
-  election: [0, 1, 3],
+  election: [0, 1, 3, 12],
+  pivot: [0, 0, 2, 8],
 } as const;
 
 /** Each run draws one of the weights of each request. */
@@ -66,10 +68,12 @@ export class LongRun extends Dice implements Conditions {
   private readonly requests: readonly (keyof typeof REQUESTS)[];
   /** The longest time for each of these, in election timeouts. */
   private readonly spans: Readonly<Record<'episode' | 'request' | 'hold', number>>;
-  /** Chances in percent. `strike` and `compact` apply to each change of a node. */
-  private readonly odds: Readonly<Record<'strike' | 'compact' | 'straggler' | 'duplicate' | 'hold', number>>;
+  /** Chances in percent. `strike`, `restart` and `compact` apply to each change of a node. */
+  private readonly odds: Readonly<Record<'strike' | 'restart' | 'compact' | 'straggler' | 'duplicate' | 'hold', number>>;
   /** The node whose disk or threads are slow. */
   private slow: string | undefined;
+  /** A minority that is cut off, whatever the links are. Every node of the rest is then needed for each decision. */
+  private outside: readonly string[] = [];
   private nextEpisode = 0;
   private nextRequest = 0;
   private nextResume = Number.POSITIVE_INFINITY;
@@ -87,9 +91,10 @@ export class LongRun extends Dice implements Conditions {
     this.links = names.map(() => names.map(() => FAST));
     this.episodes = this.weighted(EPISODES, () => true);
     this.requests = this.weighted(REQUESTS, (type) => type === 'submit' || cluster.supports(type));
-    this.spans = { episode: this.pick([1, 2, 5]), request: this.pick([0.3, 0.8, 2]), hold: this.pick([0.2, 1, 2]) };
+    this.spans = { episode: this.pick([1, 2, 5]), request: this.pick([0.3, 0.8, 2, 8]), hold: this.pick([0.2, 1, 2]) };
     this.odds = {
       strike: this.pick([0, 2, 6, 15]),
+      restart: this.pick([0, 0, 0, 8, 30]),
       compact: this.requests.includes('compact') ? this.pick([0, 15, 70]) : 0,
       straggler: this.pick([0, 3, 15]),
       duplicate: faults.duplicates ? this.pick([0, 0, 10]) : 0,
@@ -118,7 +123,7 @@ export class LongRun extends Dice implements Conditions {
 
   delayOf({ from, node }: Message): number | undefined {
     const { delay, jitter, loss } = this.links[positionOf(from)]?.[positionOf(node)] ?? CUT;
-    if (this.chance(loss)) return undefined;
+    if (this.chance(loss) || this.outside.includes(from) !== this.outside.includes(node)) return undefined;
     const spread = !this.isOrdered && this.chance(this.odds.straggler) ? this.pick([1, 3, 8]) : jitter;
     return Math.ceil(delay * this.timeout) + this.random.below(spread * this.timeout);
   }
@@ -146,6 +151,7 @@ export class LongRun extends Dice implements Conditions {
     this.nextEpisode = this.within(this.spans.episode);
     for (const name of names) timeline.setDown(name, false);
     if (this.odds.hold > 0 && !names.some((name) => cluster.isHeld(name))) this.slow = this.chance(60) ? node : this.pick(names);
+    if (kind === 'calm' || kind === 'partition' || (kind !== 'pivot' && this.chance(25))) this.outside = [];
 
     switch (kind) {
       case 'calm':
@@ -172,8 +178,29 @@ export class LongRun extends Dice implements Conditions {
         for (const name of names) if (this.chance(80)) yield* cluster.take({ type: 'restart', node: name });
         return;
       case 'election':
-        for (let left = this.pick([1, 1, 2]); left > 0; left--) yield* this.hurry(names);
+        return yield* this.compete();
+      case 'pivot':
+        return yield* this.pivot(node);
     }
+  }
+
+  /** Several nodes time out at once, and their requests arrive in any order. */
+  private *compete(): Waiting<void> {
+    const { cluster } = this;
+    if (this.chance(60)) this.setLinks(() => this.pick([FAST, FAST, UNEVEN]));
+    for (const node of this.names)
+      if (cluster.view(node).state !== 'Leader' && this.chance(60)) yield* cluster.take({ type: 'timer', node });
+  }
+
+  /** Moves to a bare majority that shares only this node with the last one. Raft's safety then rests on what this node remembers. */
+  private *pivot(node: string): Waiting<void> {
+    const { names, outside: returning } = this;
+    const leaving = names.filter((name) => name !== node && !returning.includes(name));
+    while (2 * leaving.length >= names.length) leaving.splice(this.random.below(leaving.length), 1);
+    this.outside = leaving;
+    if (this.chance(70)) this.setLinks(() => FAST);
+    for (const name of leaving) if (this.chance(40)) yield* this.submit(name);
+    if (returning.length > 0 && this.chance(70)) yield* this.hurry(returning);
   }
 
   /** Lets one node's clock jump to its next timer. Safety must not depend on clocks, and the run gets more elections for its steps. */
@@ -191,6 +218,9 @@ export class LongRun extends Dice implements Conditions {
 
     const isRare =
       after.state !== before.state || after.log.at(-1)?.term !== before.log.at(-1)?.term || after.snapshotIndex > before.snapshotIndex;
+    // A cluster whose leaders and candidates crash this often would commit nothing.
+    const crashes = after.state === 'Follower' && this.chance(isRare ? 2 * odds.restart : odds.restart);
+    if (crashes) yield* cluster.take({ type: 'restart', node });
     if (!this.chance(isRare ? 3 * odds.strike : odds.strike)) return;
     if (this.chance(25)) yield* this.chance(50) ? this.faults.late(node) : this.faults.stale(node);
     else yield* this.startEpisode(this.pick(this.episodes), node);

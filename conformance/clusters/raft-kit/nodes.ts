@@ -39,7 +39,8 @@ export const HOOKS = ['acknowledges', 'query', 'transfer', 'compact', 'reconfigu
 
 /**
  * With `clock`, a single `Tick` lasts until the node does something. With `time`, the node takes `after` and reports `next`.
- * With `hiddenLog`, it shows only its term, its role and its applied commands.
+ * With `hiddenLog`, it shows only its term, its role and its applied commands. With `guessedLog` too, it adds a guess at its log,
+ * which steers the search but is never judged.
  */
 const FEATURES = [
   'acknowledges',
@@ -53,6 +54,7 @@ const FEATURES = [
   'clock',
   'time',
   'hiddenLog',
+  'guessedLog',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -4,7 +4,6 @@ import { alignColumns, counted, isAnyError, oneLine, truncate } from '../../supp
 import { isRead } from './clients.ts';
 import type { Cluster, Event } from './cluster.ts';
 import { definitionOf } from './judge.ts';
-import type { Nodes } from './nodes.ts';
 import { isLiveness, type RaftRule } from './rules.ts';
 import { scheduleText, stepText } from './schedule.ts';
 import { type Found, scheduleOf } from './search.ts';
@@ -51,10 +50,9 @@ export function findingText(
   isChild: boolean,
   commandLine?: string,
 ): string {
-  const { names, nodes } = run.setup;
   const events = eventsUpTo(run, rule);
   const healing = isLiveness(rule) ? run.events.slice(events.length) : [];
-  const lines = [...events, ...healing.slice(0, SHOWN_AFTER_FAULTS)].map((event, i) => eventText(event, i + 1, nodes));
+  const lines = [...events, ...healing.slice(0, SHOWN_AFTER_FAULTS)].map((event, i) => eventText(event, i + 1, run));
   const explanation = run.explanations.get(rule);
   const cause = rule === 'NoExceptions' ? failureText(run) : explanation && oneLine(explanation);
   const stuck = [
@@ -73,14 +71,7 @@ export function findingText(
     ...lines.slice(0, events.length).slice(-SHOWN_STEPS),
     ...(isLiveness(rule) ? stuck : cause === undefined ? [] : ['', cause]),
     '',
-    ...alignColumns(
-      [
-        ['node', 'role', 'term', 'commitIndex', 'log (command@term)'],
-        ...names.map((name) => rowOf(name, run.view(name))),
-        ['committed', '', '', '', logText({ log: run.committed, snapshotIndex: 0 })],
-      ],
-      () => false,
-    ),
+    ...alignColumns(tableOf(run), () => false),
     '',
     ...(isRepeatable
       ? []
@@ -96,13 +87,24 @@ function repeatText(schedule: string, isChild: boolean, commandLine: string | un
   return `To repeat it in a test:\n  await expectLockstep(binding, { schedule: '${schedule}' });`;
 }
 
-function rowOf(name: string, view: View): readonly string[] {
-  return [name, view.state.toLowerCase(), String(view.term), String(view.commitIndex), logText(view)];
+function tableOf(run: Cluster): readonly (readonly string[])[] {
+  const isHidden = run.supports('hiddenLog');
+  const rows = run.setup.names.map((name) => {
+    const view = run.view(name);
+    const rest = isHidden ? [listText(view.applied ?? [])] : [String(view.commitIndex), logText(view)];
+    return [name, view.state.toLowerCase(), String(view.term), ...rest];
+  });
+  if (isHidden) return [['node', 'role', 'term', 'applied'], ...rows];
+  const committed = ['committed', '', '', '', logText({ log: run.committed, snapshotIndex: 0 })];
+  return [['node', 'role', 'term', 'commitIndex', 'log (command@term)'], ...rows, committed];
 }
 
-function eventText({ step, received, sent, request, answers, before, after }: Event, number: number, nodes: Nodes): string {
-  const [was, is] = [factsOf(before), factsOf(after)];
-  const isRequestShown = request === undefined || after.log.at(-1)?.value === request;
+function eventText({ step, received, sent, request, answers, before, after }: Event, number: number, run: Cluster): string {
+  const { nodes } = run.setup;
+  const isHidden = run.supports('hiddenLog');
+  const was = factsOf(before, isHidden);
+  const is = factsOf(after, isHidden);
+  const isRequestShown = request === undefined || (!isHidden && after.log.at(-1)?.value === request);
   const changes = [
     ...(isRequestShown ? [] : [`gets ${request}`]),
     ...is.filter((fact, i) => fact !== was[i]),
@@ -116,14 +118,13 @@ function eventText({ step, received, sent, request, answers, before, after }: Ev
   return [head.trimEnd(), ...(received === undefined ? [] : [`       ${messageText(nodes.content(received.body))}`])].join('\n');
 }
 
-function factsOf(view: View): readonly string[] {
+function factsOf(view: View, isHidden: boolean): readonly string[] {
   const { state, term, commitIndex, members, applied = [] } = view;
   const voters = `members ${members.map(listText).join(' and ')}`;
   return [
     state.toLowerCase(),
     `term ${term}`,
-    `log ${logText(view)}`,
-    `commitIndex ${commitIndex}`,
+    ...(isHidden ? [`snapshot to index ${view.snapshotIndex}`] : [`log ${logText(view)}`, `commitIndex ${commitIndex}`]),
     `applied ${listText(applied)}`,
     voters,
   ];

@@ -41,7 +41,7 @@ function viewText({ term, state, log, commitIndex, members, applied = [] }: View
   return `[term |-> ${term}, state |-> "${state}", log |-> <<${entries}>>, commitIndex |-> ${commitIndex}, applied |-> <<${applied.map(quoted).join(', ')}>>, members |-> ${setText(members.map(setText))}]`;
 }
 
-function moduleText({ initial, clients, setup: { names, nodes } }: Cluster, events: readonly Event[]): string {
+function moduleText({ clients, monitor, setup: { names, nodes } }: Cluster, events: readonly Event[]): string {
   const messageOf = ({ from, node, number, body }: Message): string => {
     const content = nodes.content(body);
     const { type, kind } = asRecord(content ?? {});
@@ -66,11 +66,13 @@ function moduleText({ initial, clients, setup: { names, nodes } }: Cluster, even
      commands |-> ${setText(clients.commands.slice(0, submitted).map(quoted))}, confirmed |-> ${setText(seen.confirmed?.map(quoted) ?? [])},
      msgs |-> ${setText(inFlight(position).map(messageOf))}]`;
   };
+  // These have no guessed logs, unlike the events.
+  const judged = [...monitor.observations];
   const lines = [
-    ...[...initial].map(([name, view]) => line('start', name, name, { view }, -1)),
+    ...judged.splice(0, names.length).map(({ node, view }) => line('start', node, node, { view }, -1)),
     ...events.map(({ step, received, observation, after }, position) => {
       const other = 'other' in step ? step.other : (received?.from ?? step.node);
-      return line(step.type, step.node, other, observation ?? { view: latest.get(step.node) ?? after }, position);
+      return line(step.type, step.node, other, (observation && judged.shift()) ?? { view: latest.get(step.node) ?? after }, position);
     }),
   ];
   const own = ['start', ...OF_ONE_NODE];

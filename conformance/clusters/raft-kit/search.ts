@@ -174,7 +174,7 @@ export class Search {
       if (this.found.has('Progress') && !tally.showsCommands) return;
       // Long runs have no overlaps of their own, so a second search would repeat them.
       if (this.overlaps === 'excused') continue;
-      while (longRuns * LONG_DEPTH < (n + 1) * this.pace && goesOn()) yield* this.longRun(longRuns++);
+      while (longRuns * LONG_DEPTH < (n + 1) * this.pace && goesOn()) yield* this.longRun(longRuns++, leads);
     }
   }
 
@@ -202,12 +202,13 @@ export class Search {
     yield* this.followUp(run, random);
   }
 
-  private *longRun(n: number): Waiting<void> {
+  private *longRun(n: number, leads: Leads): Waiting<void> {
     const { kit, budget } = this;
     yield* this.measure();
     const random = Random.forRun(~budget.seed, n);
     const run = yield* this.replay({ size: random.pick(kit.sizes) ?? 3, steps: [] });
     yield* new LongRun(run, random).play(LONG_DEPTH * budget.depth);
+    leads.learnWarnings(run);
 
     const down = n % 2 === 0 ? [] : minority(run, random);
     const watches = n % WATCH_EVERY === 0 && this.isOpen('LeaderStays');
@@ -222,7 +223,12 @@ export class Search {
 
   private *followUp(missed: Cluster, random: Random): Waiting<void> {
     // A correct node may lose entries in every run, if it shows them before they are stored.
-    if (missed.isOver || missed.supports('hiddenLog') || this.followUps * FOLLOW_UP_EVERY > this.tally.runs) return;
+    if (
+      missed.isOver ||
+      (missed.supports('hiddenLog') && !missed.supports('guessedLog')) ||
+      this.followUps * FOLLOW_UP_EVERY > this.tally.runs
+    )
+      return;
     const events = withFewerCopies(missed, random);
     if (events === undefined) return;
     this.followUps += 1;

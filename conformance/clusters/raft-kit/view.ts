@@ -88,11 +88,15 @@ export class ViewReader {
   /** @param guess stands in for the part of a snapshot that is not yet known to be committed @throws TlaError */
   read(variables: Fields, old: View, guess: readonly Entry[]): View {
     for (const name in variables) if (!FIELDS.has(name)) wrong('each field', `one of ${[...FIELDS].join(', ')}`, name);
-    const isHidden = this.features.has('hiddenLog');
+    const isHidden = this.features.has('hiddenLog') && !this.features.has('guessedLog');
     const snapshotIndex = natural('snapshotIndex', variables.snapshotIndex ?? 0);
-    const applied = variables.applied === undefined && !isHidden ? undefined : appliedOf(list('applied', variables.applied), old.applied);
+    const applied =
+      variables.applied === undefined && !this.features.has('hiddenLog')
+        ? undefined
+        : appliedOf(list('applied', variables.applied), old.applied);
     const log = isHidden ? this.logOfApplied(applied, old) : this.logOf(list('log', variables.log), snapshotIndex, old.log, guess);
-    if (applied !== undefined && applied !== old.applied) requireCommands(applied.slice(commonLength(applied, old.applied ?? [])), log);
+    if (applied !== undefined && applied !== old.applied && !this.features.has('hiddenLog'))
+      requireCommands(applied.slice(commonLength(applied, old.applied ?? [])), log);
     const members = this.membersOf(variables, old.members);
     const term = natural('term', variables.term);
     const state = this.roles.get(variables.role) ?? this.learnRole(variables.role);
@@ -102,6 +106,12 @@ export class ViewReader {
     const hasSameIndexes = commitIndex === old.commitIndex && snapshotIndex === old.snapshotIndex;
     if (hasSameLists && hasSameIndexes && term === old.term && state === old.state) return old;
     return { term, state, log, commitIndex, snapshotIndex, applied, members };
+  }
+
+  /** The part of a view that does not rest on a guess at the log. */
+  withoutGuess({ term, state, snapshotIndex, applied, members }: View, old: View): View {
+    const log = this.logOfApplied(applied, old);
+    return { term, state, log, commitIndex: log.length, snapshotIndex, applied, members };
   }
 
   private learnRole(role: Json | undefined): View['state'] {

@@ -80,10 +80,12 @@ function kitText({ name, bounds, result: { actions, transitions } }: ModelReport
   const broken = (prefix: string): string =>
     [...actions.keys()].flatMap((action) => (action.startsWith(prefix) ? [`${action} in ${count(action, 'schedule')}`] : [])).join(', ');
   const [exceptions, unreported] = [broken('accepted '), broken('unreported ').replaceAll('unreported ', '')];
+  const ofLogs = level === 'steps' ? 'Figure 3 or of the rules for steps' : 'Figure 3';
+  const rules = kit.hasHiddenLogs ? 'the rules for leaders and applied commands' : ofLogs;
   const long = actions.has('long schedules') ? ` and ${count('long schedules', 'long one')}` : '';
   const also = Object.entries(KIT_COUNTS).flatMap(([action, noun]) => (actions.has(action) ? [count(action, noun)] : []));
   return [
-    `Tested, not proved, for ${name}${assuming}: no violation of Figure 3${level === 'steps' ? ' or of the rules for steps' : ''}`,
+    `Tested, not proved, for ${name}${assuming}: no violation of ${rules}`,
     `in ${count('schedules', 'schedule')}${long} with ${counted(transitions, 'step')}, ${count('elections won', 'elected leader')}`,
     `and ${count('commands committed', 'committed command')}${exceptions && `, except: ${exceptions}`}.`,
     ...warnings.map(({ message }) => `Warning: ${message}.`),

@@ -125,6 +125,8 @@ export interface KitReport {
   readonly level: Kit['level'];
   readonly seed: number;
   readonly findings: readonly RaftFinding[];
+  /** Set if the nodes do not show their logs. */
+  readonly hasHiddenLogs?: boolean | undefined;
   readonly limits: readonly string[];
   readonly warnings: readonly RaftWarning[];
   /** Set if the code violates a rule without this assumption. */

@@ -86,6 +86,7 @@ export async function runKit(
     kit: {
       ...base.kit,
       findings,
+      hasHiddenLogs: search.features.has('hiddenLog') || undefined,
       limits,
       warnings: [...ofOverlaps, ...clockWarnings(search, kit.isChild, cwd), ...refusalWarnings(nodes)],
       assumption,
@@ -138,7 +139,7 @@ function limitsOf({ skipped, isDeterministic, features, tally: { counts } }: Raf
   const unchecked = counts.get('schedules with unchecked reads');
   const undecided = counts.get('schedules with undecided timing');
   return [
-    ...(features.has('hiddenLog') ? ['the logs are hidden, so only leaders, terms and applied commands were judged'] : []),
+    ...(features.has('hiddenLog') ? ['the logs are hidden, so the rules about logs were not checked'] : []),
     ...(undecided === undefined ? [] : [`in ${counted(undecided, 'schedule')}, the nodes took too many steps to judge their timing`]),
     ...(unchecked === undefined ? [] : [`in ${counted(unchecked, 'schedule')}, too many commands overlapped to check all reads`]),
     ...(skipped === 0
