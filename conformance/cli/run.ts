@@ -229,6 +229,12 @@ const GROUPS: Readonly<Record<string, readonly Entry[]>> = {
       example: 'validate logs/',
       load: async () => (await import('./commands/validate.ts')).registerValidate,
     },
+    {
+      name: 'lab',
+      summary: "test a solution of MIT's Raft lab (6.5840, 6.824)",
+      example: 'lab 6.5840',
+      load: async () => (await import('./commands/lab.ts')).registerLab,
+    },
   ],
   'Run a cluster:': [
     {

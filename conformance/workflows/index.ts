@@ -41,6 +41,11 @@ export { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writePr
 export { raftProject } from './init/raft.ts';
 export { survey } from './init/survey.ts';
 export { addParseRows, PATH as WORKFLOW_PATH, workflowFor } from './init/workflow.ts';
+export { buildLab } from './lab/build.ts';
+export type { Lab } from './lab/copy.ts';
+export { sourcesIn } from './lab/go-source.ts';
+export { findLayout } from './lab/layout.ts';
+export { serviceFor } from './lab/service.ts';
 export type { CheckChange } from './review/checks-node.ts';
 export type { StepOutcome } from './review/examples-node.ts';
 export type { ModelChange, ModelReview } from './review/job.ts';

@@ -158,6 +158,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/four-checks.md'],
     ['docs/raft-kit.md'],
     ['docs/raft-kit-languages.md'],
+    ['docs/raft-lab.md'],
     ['docs/pure-bindings.md'],
     ['docs/wide-models.md'],
     ['docs/races.md'],

@@ -1,0 +1,123 @@
+/** `lockstep lab` tests a solution of MIT's Raft lab. It writes a binding for the Raft kit, and runs `conform` on it. */
+
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, relative, resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import { usageError } from '../../checker/index.ts';
+import { raftBinding } from '../../clusters/index.ts';
+import { DEFAULT_SEED } from '../../runner/index.ts';
+import { checkOutput, readText, shellLine, writeWhole } from '../../support/index-node.ts';
+import { buildLab, findLayout, type Lab, serviceFor, sourcesIn } from '../../workflows/index.ts';
+import type { Host, Io } from '../shared/host.ts';
+import { jsonOption, positiveInteger } from '../shared/options.ts';
+import { reporterOption, reportOption } from '../shared/reporting.ts';
+import { seedOption } from '../shared/seed.ts';
+import { type ConformFlags, conform } from './conform.ts';
+
+type Binding = Parameters<typeof raftBinding>[0];
+
+interface LabFlags extends Pick<ConformFlags, 'seed' | 'verbose' | 'json' | 'report'>, Pick<Binding, 'level' | 'accept'> {
+  readonly runs?: number;
+  readonly schedule?: string;
+  readonly prints?: string;
+  readonly reader?: string;
+  readonly snapshots: boolean;
+  readonly restarts: boolean;
+}
+
+const RUNS = 500;
+
+export function registerLab(program: Command, host: Host): void {
+  program
+    .command('lab')
+    .description(
+      "Tests a solution of the Raft lab of MIT's 6.5840 or 6.824 with lost and late messages, restarts, snapshots and a slow service. It needs Go 1.25 or later, and changes none of your files.",
+    )
+    .argument('[folder]', "the Raft's folder, or a folder above it", '.')
+    .option('--runs <n>', `number of schedules to generate (default: ${RUNS})`, positiveInteger('--runs'))
+    .option('--seed <n>', `another seed generates other schedules (default: ${DEFAULT_SEED})`, seedOption)
+    .addOption(new Option('--schedule <steps>', 'run only this schedule from a report').conflicts(['runs', 'seed']))
+    .option('--prints <file>', 'with --schedule: write what the solution prints to this file')
+    .option('--no-snapshots', 'never call Snapshot, for a solution without part D')
+    .option('--no-restarts', 'never restart a server, for a solution without part C')
+    .option('--reader <file>', 'a Go file with the method LockstepLog, which adds the rules about logs')
+    .addOption(
+      new Option('--level <level>', 'steps also checks each step, and needs a reader (default: safety)').choices(['safety', 'steps']),
+    )
+    .option(
+      '--accept <rules>',
+      'rules that are counted but do not fail the check, with commas between them',
+      (text: string, earlier: readonly string[] = []) => [...earlier, ...text.split(',')],
+    )
+    .option('--verbose', 'also print how often each kind of step was taken')
+    .addOption(jsonOption())
+    .addOption(reporterOption())
+    .addOption(reportOption())
+    .action(async (folder: string, flags: LabFlags) => host.exit(await testLab(host, folder, flags)));
+}
+
+/** @returns the exit code @throws TlaError */
+async function testLab(host: Host, folder: string, flags: LabFlags): Promise<number> {
+  const { io } = host;
+  const binding = bindingOf(folder, flags);
+  // This reports a wrong rule or schedule before the build.
+  raftBinding(binding);
+  const lab = labOf(io, folder, flags);
+  io.err(introduction(io, lab, flags));
+  const copy = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-lab-')));
+  try {
+    const built = await buildLab(lab, copy, { note: (text) => io.err(`${text}\n`), interrupted: () => io.interrupted() });
+    const file = join(built.folder, 'lockstep-binding.json');
+    writeFileSync(file, JSON.stringify({ ...binding, kit: 'raft', command: [built.program] }));
+    return await conform(host, file, flags.seed === undefined ? flags : { ...flags, mode: 'simulate', walks: flags.runs ?? RUNS });
+  } finally {
+    rmSync(copy, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+/** The course's fault model. The build supplies the real `command`. */
+function bindingOf(folder: string, { level, accept, restarts, snapshots, reader, schedule, runs = RUNS }: LabFlags): Binding {
+  const commandLine = shellLine([
+    'lab',
+    ...(folder === '.' ? [] : [folder]),
+    ...(snapshots ? [] : ['--no-snapshots']),
+    ...(restarts ? [] : ['--no-restarts']),
+    ...(reader === undefined ? [] : ['--reader', reader]),
+    ...(level === undefined ? [] : ['--level', level]),
+    ...(accept === undefined ? [] : ['--accept', accept.join()]),
+  ]);
+  const search = schedule === undefined ? { runs } : { runs: 0, schedules: [schedule] };
+  const faults = { duplicates: false, overlaps: true, restarts };
+  return { protocol: 'lab', command: ['go'], commandLine, level, accept, ...faults, ...search };
+}
+
+/** @throws TlaError `usage` */
+function labOf({ cwd }: Io, folder: string, { reader, snapshots, level, prints, schedule }: LabFlags): Lab {
+  if (prints !== undefined && schedule === undefined) throw usageError('--prints needs --schedule');
+  const layout = findLayout(cwd, folder);
+  const sources = new Map(sourcesIn(layout.raft));
+  if (reader !== undefined) {
+    const text = readText(cwd, reader, 'The reader');
+    if (sources.get(basename(reader)) !== text) sources.set('lockstep_reader.go', text);
+  }
+  const service = serviceFor(sources, snapshots);
+  if (!service.readsLog && reader !== undefined) throw usageError(`The reader ${reader} has no method LockstepLog. See docs/raft-lab.md`);
+  if (!service.readsLog && level === 'steps')
+    throw usageError('--level steps needs --reader, because its rules are about logs. See docs/raft-lab.md');
+  if (prints !== undefined) {
+    checkOutput(cwd, prints);
+    writeWhole(cwd, prints, '');
+  }
+  return { layout, sources, service, prints: prints && resolve(cwd, prints) };
+}
+
+function introduction({ cwd }: Io, { layout, service }: Lab, flags: LabFlags): string {
+  const lines = [
+    `Testing the Raft in ${relative(cwd, layout.raft) || 'this folder'}. The first build can take a minute or two.`,
+    ...(flags.snapshots && !service.snapshots
+      ? ['Warning: snapshots are not tested, because Snapshot is missing or empty, or the lab is older than 2021.']
+      : []),
+  ];
+  return `${lines.join('\n')}\n`;
+}

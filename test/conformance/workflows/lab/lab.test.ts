@@ -1,0 +1,64 @@
+/** The parts of `lockstep lab` that need no Go. */
+import { afterAll, expect, it } from 'vitest';
+import { edited } from '../../../../conformance/workflows/lab/edits.ts';
+import { findLayout } from '../../../../conformance/workflows/lab/layout.ts';
+import { serviceFor } from '../../../../conformance/workflows/lab/service.ts';
+import { Folder } from '../../cli/support.ts';
+
+const RAFT = 'package raft\n// import "old/labrpc"\nimport "6.5840/labrpc"\nfunc Make() {}\nfunc (rf *Raft) GetState() {}';
+const folder = new Folder();
+folder.write({
+  'one/src/go.mod': 'module "6.5840"\r\nreplace a => ../a\r\nreplace b => ./b',
+  'one/src/labrpc/labrpc.go': '',
+  'one/src/raft/raft.go': RAFT,
+  'one/src/raft-backup/raft.go': RAFT,
+  'two/raft/raft.go': RAFT,
+});
+afterAll(() => folder.remove());
+
+it.for(['one', 'one/src', 'one/src/raft'])('the solution is found from %s', (start) => {
+  expect(findLayout(folder.path, start)).toMatchObject({
+    raft: expect.stringMatching(/one\/src\/raft$/),
+    module: '6.5840',
+    manifest: expect.stringMatching(/a => "\/.*\/one\/a"\s+replace b => \.\/b/),
+  });
+});
+
+it.for([
+  ['.', 'There are 3 solutions'],
+  ['three', 'There is no folder three'],
+  ['one/src/labrpc', 'There is no solution'],
+  ['two', 'imports "6.5840/labrpc", but that folder is missing'],
+  ['one --level steps', 'needs --reader'],
+  ['one --reader one/src/go.mod', 'has no method LockstepLog'],
+  ['one --prints out.txt', 'needs --schedule'],
+  ['one --accept Progres', 'not a rule'],
+] as const)('lab %s is refused', async ([words, message]) => {
+  expect(await folder.run(['lab', ...words.split(' ')])).toMatchObject({ code: 1, err: expect.stringContaining(message) });
+});
+
+const SNAPSHOT = 'SnapshotValid bool\nfunc (rf *Raft) Snapshot(i int, s []byte) { trim() }\nfunc (rf *Raft) CondInstallSnapshot() {}';
+
+it.for([
+  ['2020', SNAPSHOT, '', [false, false, true]],
+  ['2021', SNAPSHOT, 'r.Snapshot(); r.CondInstallSnapshot()', [true, true, true]],
+  ['2022', SNAPSHOT, 'r.Snapshot(); r.CondInstallSnapshot(); ingestSnap()', [true, true, false]],
+  ['2023', SNAPSHOT, 'r.Snapshot(); ingestSnap() // r.CondInstallSnapshot()', [true, false, false]],
+  ['2023 before part D', SNAPSHOT.replace('trim()', '// later\n'), 'r.Snapshot(); ingestSnap()', [false, false, true]],
+] as const)('the service follows the tests of %s', ([, raft, tests, [snapshots, asksToInstall, allowsRepeats]]) => {
+  const sources = new Map(Object.entries({ 'raft.go': raft, 'config.go': `make_config(); ${tests}` }));
+  expect(serviceFor(sources, true)).toMatchObject({ snapshots, asksToInstall, allowsRepeats });
+});
+
+it.for([
+  'for i := 0; i < 3; i++ {',
+  'for range ticks {',
+  'for x != (T{}) {',
+  'format := T{',
+  'print("log.Fatal(", `\nfor {\n`) // os.Exit(1)',
+  'rf.log.Fatal()',
+])('the copy keeps %s', (line) => {
+  const layout = findLayout(folder.path, 'one');
+  const source = `package raft\nimport "log"\n${line}\n`;
+  expect(edited(source, layout.raft, layout, '')).toBe(source);
+});

@@ -1,0 +1,16 @@
+package raft
+
+type ApplyMsg struct {
+	CommandValid, SnapshotValid bool
+	CommandIndex, SnapshotIndex int
+	Command                     interface{}
+	Snapshot                    []byte
+}
+
+type Persister struct {
+	State, Snapshot []byte
+	SnapshotIndex   int
+}
+
+func (p Persister) Copy() *Persister     { return &p }
+func (p Persister) ReadSnapshot() []byte { return p.Snapshot }
