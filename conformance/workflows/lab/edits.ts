@@ -18,9 +18,7 @@ function forPackage(text: string, folder: string, layout: Layout): string {
   if (folder === layout.labrpc) return withKitTransport(text);
   // These checks only print. They remember types between schedules, so a schedule would not repeat exactly.
   if (basename(folder) === 'labgob') return withoutEffect(text, /^func check(Value|Default)\([^)]*\)\s*\{/gm);
-  // Annotations go to the course's tester, which is not running.
-  if (basename(folder) === 'tester1') return withoutEffect(text, /^func (Post)?Annotat\w*\([^)]*\)\s*\{/gm);
-  return text;
+  return basename(folder) === 'tester1' ? withoutAnnotations(text) : text;
 }
 
 /** Translates relative imports, and imports from GOPATH. */
@@ -56,6 +54,12 @@ function withKitTransport(source: string): string {
   const call = `func (e *ClientEnd) Call${signature} { return e.LockstepCall(method, args, reply) }`;
   const text = replaceCode(source, /\bClientEnd\s+struct\s*\{/g, (head) => `${head} LockstepCall func${signature};`);
   return replaceCode(text, /\bfunc\s*\(\w*\s*\*?ClientEnd\)\s*Call\b/g, (head) => `${call}; ${head}WithoutLockstep`);
+}
+
+/** Annotations go to the course's tester, which is not running. */
+function withoutAnnotations(source: string): string {
+  const text = replaceCode(source, /^func GetAnnotatorTimestamp\(\) int64 \{/gm, (head) => `${head} return 0;`);
+  return withoutEffect(text, /^func (Post)?Annotat\w*\([^)]*\)\s*\{/gm);
 }
 
 function withoutEffect(source: string, heads: RegExp): string {

@@ -60,11 +60,16 @@ func (network *labNetwork) deliver(n *labNode, message Message) any {
 
 func (network *labNetwork) handle(n *labNode, method, request string) string {
 	<-n.made
-	args := network.load(request)
 	handler := reflect.ValueOf(n.raft).MethodByName(method[strings.LastIndex(method, ".")+1:])
-	if !handler.IsValid() || handler.Type().NumIn() != 2 || !args.Type().AssignableTo(handler.Type().In(0)) ||
-		handler.Type().In(1).Kind() != reflect.Pointer {
-		panic(usageError(fmt.Sprintf("the call %s has no exported handler that takes %s and a pointer to a reply", method, args.Type())))
+	if !handler.IsValid() || handler.Type().NumIn() != 2 || handler.Type().In(1).Kind() != reflect.Pointer {
+		panic(usageError(fmt.Sprintf("the call %s has no exported handler that takes arguments and a pointer to a reply", method)))
+	}
+	args := network.load(request)
+	// Since 2026, labrpc decodes the arguments as the handler's type, which may differ from the caller's.
+	if wanted := handler.Type().In(0); !args.Type().AssignableTo(wanted) {
+		converted := reflect.New(wanted)
+		network.copy(args, converted)
+		args = converted.Elem()
 	}
 	reply := reflect.New(handler.Type().In(1).Elem())
 	handler.Call([]reflect.Value{args, reply})

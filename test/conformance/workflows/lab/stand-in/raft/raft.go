@@ -64,7 +64,7 @@ func Make(ends []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan A
 
 func call(end *labrpc.ClientEnd, envelope Envelope) {
 	receipt := Receipt{Unset: true}
-	if end.Call("Raft.Receive", &envelope, &receipt) && receipt != (Receipt{true, true}) {
+	if end.Call("Raft.Receive", envelope, &receipt) && receipt != (Receipt{true, true}) {
 		panic("gob sends neither private fields nor zero values")
 	}
 }
