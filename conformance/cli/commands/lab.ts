@@ -88,7 +88,7 @@ function bindingOf(folder: string, { level, accept, restarts, snapshots, reader,
     ...(accept === undefined ? [] : ['--accept', accept.join()]),
   ]);
   const search = schedule === undefined ? { runs } : { runs: 0, schedules: [schedule] };
-  const faults = { duplicates: false, overlaps: true, restarts };
+  const faults = { duplicates: false, overlaps: true, sharedClock: true, restarts };
   return { protocol: 'lab', command: ['go'], commandLine, level, accept, ...faults, ...search };
 }
 
