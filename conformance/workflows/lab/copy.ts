@@ -100,7 +100,7 @@ func main() {
 		Make:          solution.Make,
 		Snapshots:     ${service.snapshots},
 		AsksToInstall: ${service.asksToInstall},
-		AllowsRepeats: ${service.allowsRepeats},
+		IsLenient:     ${service.isLenient},
 		ReadsLog:      ${service.readsLog},
 		Prints:        ${JSON.stringify(prints)},
 	}.Serve()

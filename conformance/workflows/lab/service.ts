@@ -5,7 +5,7 @@ import { codeOf } from './go-source.ts';
 export interface Service {
   readonly snapshots: boolean;
   readonly asksToInstall: boolean;
-  readonly allowsRepeats: boolean;
+  readonly isLenient: boolean;
   readonly readsLog: boolean;
 }
 
@@ -23,6 +23,6 @@ export function serviceFor(sources: ReadonlyMap<string, string>, wantsSnapshots:
   const isUncalled = /\bmake_config\b/.test(tests) && !/\.CondInstallSnapshot\(/.test(tests);
   const asksToInstall = snapshots && hasMethod('CondInstallSnapshot') && !isUncalled && !/\braftapi\./.test(code);
   // Only the tests with snapshots reject a repeated index, and only since 2022.
-  const allowsRepeats = !snapshots || (asksToInstall && !/\bingestSnap\b/.test(code));
-  return { snapshots, asksToInstall, allowsRepeats, readsLog: hasMethod('LockstepLog') };
+  const isLenient = !snapshots || (asksToInstall && !/\bingestSnap\b/.test(code));
+  return { snapshots, asksToInstall, isLenient, readsLog: hasMethod('LockstepLog') };
 }

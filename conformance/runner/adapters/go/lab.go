@@ -25,8 +25,8 @@ type Lab struct {
 	Snapshots bool
 	// AsksToInstall means that the service calls CondInstallSnapshot before it loads a snapshot.
 	AsksToInstall bool
-	// AllowsRepeats means that the service ignores a command that it has already applied.
-	AllowsRepeats bool
+	// IsLenient means that the service ignores a repeated command, and that a Raft may continue after a restart where it stopped.
+	IsLenient bool
 	// ReadsLog means that the solution has the method LockstepLog.
 	ReadsLog bool
 	// Prints is the file for the solution's output in the latest schedule. Without it, the output is discarded.
@@ -84,7 +84,7 @@ func (lab Lab) Serve() {
 				prints.Close()
 				prints = lab.redirectPrints()
 			}
-			return lab.start(world, network, reflect.New(reflect.TypeOf(lab.Make).In(2).Elem()))
+			return lab.start(world, network, reflect.New(reflect.TypeOf(lab.Make).In(2).Elem()), nil)
 		},
 		Restart: func(old *labNode, world *RaftWorld) *labNode {
 			persister := old.persister
@@ -92,7 +92,7 @@ func (lab Lab) Serve() {
 			if method := persister.MethodByName("Copy"); method.IsValid() {
 				persister = method.Call(nil)[0]
 			}
-			return lab.start(world, network, persister)
+			return lab.start(world, network, persister, old.service.history())
 		},
 		Deliver:   network.deliver,
 		Submit:    (*labNode).submit,
@@ -124,7 +124,7 @@ func (lab Lab) redirectPrints() *os.File {
 	return file
 }
 
-func (lab Lab) start(world *RaftWorld, network *labNetwork, persister reflect.Value) *labNode {
+func (lab Lab) start(world *RaftWorld, network *labNetwork, persister reflect.Value, earlier []int) *labNode {
 	n := &labNode{Lab: lab, world: world, persister: persister, made: make(chan struct{})}
 	n.state = RaftState{Role: "follower", Applied: &[]string{}}
 	names := append([]string{world.Node}, world.Peers...)
@@ -139,7 +139,7 @@ func (lab Lab) start(world *RaftWorld, network *labNetwork, persister reflect.Va
 		peers.Index(i).Set(end)
 	}
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, signature.In(3).Elem()), 0)
-	n.service = startLabService(n, applyCh)
+	n.service = startLabService(n, applyCh, earlier)
 	me := reflect.ValueOf(slices.Index(names, world.Node)).Convert(signature.In(1))
 	n.raft = reflect.ValueOf(lab.Make).Call([]reflect.Value{peers, me, persister, applyCh})[0].Interface().(LabRaft)
 	close(n.made)

@@ -17,25 +17,35 @@ type labService struct {
 	node          *labNode
 	numbers       []int       // the command of each applied index, or 0 for a no-op
 	applied       []string    // the same commands for the kit, without no-ops
+	earlier       []int       // the commands of earlier lives
 	promised      map[int]int // the index that Start returned for each command
 	snapshotIndex int
 	requests      chan struct{}
 	wantsSnapshot bool
+	hasApplied    bool   // whether this life has got a command
 	calling       string // the method of the Raft for which the goroutine waits
 }
 
-func startLabService(n *labNode, applyCh reflect.Value) *labService {
-	s := &labService{node: n, applied: []string{}, promised: map[int]int{}, requests: make(chan struct{}, 1)}
+func startLabService(n *labNode, applyCh reflect.Value, earlier []int) *labService {
+	s := &labService{node: n, earlier: earlier, applied: []string{}, promised: map[int]int{}, requests: make(chan struct{}, 1)}
 	if stored, ok := n.persister.Interface().(interface{ ReadSnapshot() []byte }); ok && n.Snapshots {
 		snapshot := stored.ReadSnapshot()
 		if numbers, ok := decodeLabSnapshot(snapshot); ok {
 			s.load(numbers)
-		} else if len(snapshot) > 0 && !n.AllowsRepeats { // the lenient tests of 2021 never read the stored snapshot
+		} else if len(snapshot) > 0 && !n.IsLenient { // the lenient tests of 2021 never read the stored snapshot
 			s.complain("found a snapshot in the persister that no service wrote")
 		}
 	}
 	go s.run(applyCh)
 	return s
+}
+
+// history returns the commands that the server has applied in any life.
+func (s *labService) history() []int {
+	if len(s.earlier) > len(s.numbers) {
+		return s.earlier
+	}
+	return s.numbers
 }
 
 func (s *labService) run(applyCh reflect.Value) {
@@ -86,6 +96,11 @@ func (s *labService) receive(message reflect.Value) {
 }
 
 func (s *labService) apply(index, number int) {
+	// A Raft may store lastApplied, and give its own service another way to get the older commands.
+	for s.node.IsLenient && !s.hasApplied && len(s.numbers) < min(index-1, len(s.earlier)) {
+		s.add(s.earlier[len(s.numbers)])
+	}
+	s.hasApplied = true
 	last := len(s.numbers)
 	promised, isPromised := s.promised[number]
 	switch {
@@ -94,7 +109,7 @@ func (s *labService) apply(index, number int) {
 	case index == last+1:
 		s.add(number)
 		s.wantsSnapshot = s.wantsSnapshot || (index+1)%labSnapshotInterval == 0
-	case index > last || !s.node.AllowsRepeats:
+	case index > last || !s.node.IsLenient:
 		s.complain("got index %d after index %d", index, last)
 	// A repeat without a command is the placeholder at the start of a log.
 	case number != 0 && (index < 1 || s.numbers[index-1] != number):

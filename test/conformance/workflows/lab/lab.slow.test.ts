@@ -82,6 +82,14 @@ it.for([
   expect(await folder.run(['lab', '--schedule', schedule])).toMatchObject({ code: 12, out: expect.stringContaining(text) });
 });
 
+it('a Raft may continue after a restart where it stopped, but only without snapshots', async () => {
+  vi.stubEnv('LAB_BUG', 'continues');
+  folder.write(MODULE);
+  const argv = ['lab', '--schedule', `${FIRST_COMMAND}; restart n1; heal`];
+  expect(await folder.run(argv)).toMatchObject({ code: 12, out: expect.stringContaining('got index 2 after index 0') });
+  expect(await folder.run([...argv, '--no-snapshots'])).toMatchObject({ code: 0 });
+});
+
 it('log.Fatal is reported with its line, and the suggested command repeats it with the same random numbers', async () => {
   vi.stubEnv('LAB_BUG', 'fatal');
   folder.write(MODULE);

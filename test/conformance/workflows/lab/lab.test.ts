@@ -45,9 +45,9 @@ it.for([
   ['2022', SNAPSHOT, 'r.Snapshot(); r.CondInstallSnapshot(); ingestSnap()', [true, true, false]],
   ['2023', SNAPSHOT, 'r.Snapshot(); ingestSnap() // r.CondInstallSnapshot()', [true, false, false]],
   ['2023 before part D', SNAPSHOT.replace('trim()', '// later\n'), 'r.Snapshot(); ingestSnap()', [false, false, true]],
-] as const)('the service follows the tests of %s', ([, raft, tests, [snapshots, asksToInstall, allowsRepeats]]) => {
+] as const)('the service follows the tests of %s', ([, raft, tests, [snapshots, asksToInstall, isLenient]]) => {
   const sources = new Map(Object.entries({ 'raft.go': raft, 'config.go': `make_config(); ${tests}` }));
-  expect(serviceFor(sources, true)).toMatchObject({ snapshots, asksToInstall, allowsRepeats });
+  expect(serviceFor(sources, true)).toMatchObject({ snapshots, asksToInstall, isLenient });
 });
 
 it.for([

@@ -57,6 +57,8 @@ func Make(ends []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan A
 	rf.inner = inner.New(strconv.Itoa(me), peers, send, disk, save)
 	if bug == "replays" {
 		rf.applied = 0
+	} else if bug == "continues" {
+		rf.applied = persister.Applied
 	}
 	go rf.applyForEver()
 	return rf
@@ -94,6 +96,7 @@ func (rf *Raft) applyBatch() {
 	for _, command := range rf.inner.Applied[rf.applied:] {
 		number, _ := strconv.Atoi(command)
 		rf.applied++
+		rf.persister.Applied = rf.applied
 		rf.applyCh <- ApplyMsg{CommandValid: true, Command: number, CommandIndex: rf.applied}
 		if bug == "old-snapshot" && rf.persister.Snapshot != nil {
 			rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: rf.persister.Snapshot, SnapshotIndex: rf.persister.SnapshotIndex}

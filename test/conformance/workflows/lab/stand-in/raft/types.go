@@ -8,8 +8,8 @@ type ApplyMsg struct {
 }
 
 type Persister struct {
-	State, Snapshot []byte
-	SnapshotIndex   int
+	State, Snapshot        []byte
+	SnapshotIndex, Applied int
 }
 
 func (p Persister) Copy() *Persister     { return &p }
