@@ -1,7 +1,7 @@
 /**
  * The packed protocol, which only the Go library speaks (raft_wire.go). Each request and reply is a line of fields, separated by tabs.
- * A request is the node, the input's type, its timing and its arguments. A reply is a `Head` in JSON, and then the receiver, number and
- * text of each sent message. The child keeps the messages, so only a report parses their text.
+ * A request is the node, the input's type, its timing and its arguments. A reply is a `Head` in JSON, five fields of the status, and the
+ * receiver, number and text of each sent message. The child keeps the messages, so only a report parses their text.
  */
 import { TlaError } from '../../checker/index.ts';
 import { type Failure, type Fields, isList, type Json, typedAs, type Waiting } from '../../runner/index.ts';
@@ -12,7 +12,7 @@ import { answerOf, type Feature, type Input, type Output, type Status, statusOf 
 const VERSION = 1;
 
 /** Fields that are zero or empty are left out, and only the reply to `Create` has `supports`. */
-interface Head extends Partial<Status> {
+interface Head extends Partial<Pick<Status, 'supports' | 'answers' | 'misapplied'>> {
   readonly error?: string;
   readonly bindingError?: string;
   /** Left out if nothing has changed. Its `log` and `applied` follow the kept items of the last state. */
@@ -27,6 +27,33 @@ interface Packet {
 }
 
 const NO_STATE: Fields = {};
+const EMPTY_HEAD: Head = {};
+
+/** Reads the fields of a reply in order, which is faster than `split`. */
+class FieldReader {
+  private readonly line: string;
+  private start = 0;
+
+  constructor(line: string) {
+    this.line = line;
+  }
+
+  get hasMore(): boolean {
+    return this.start < this.line.length;
+  }
+
+  next(): string {
+    const { line, start } = this;
+    const tab = line.indexOf('\t', start);
+    const end = tab < 0 ? line.length : tab;
+    this.start = end + 1;
+    return line.slice(start, end);
+  }
+
+  nextNumber(): number {
+    return Number(this.next());
+  }
+}
 
 export class PackedProtocol {
   private readonly driver: ChildDriver;
@@ -83,22 +110,26 @@ export class PackedProtocol {
 
   /** @throws TlaError */
   private decode(name: string, line: string): Output | Failure {
-    const fields = line.split('\t');
-    const head: Head = JSON.parse(fields[0] ?? '');
+    const fields = new FieldReader(line);
+    const text = fields.next();
+    const head: Head = text === '{"lockstep":1}' ? EMPTY_HEAD : JSON.parse(text);
     if (head.bindingError !== undefined) throw transportError(head.bindingError);
     if (head.error !== undefined) return { error: head.error };
     if (head.supports !== undefined) this.supports = statusOf({ supports: head.supports }).supports;
-    const { pauses = 0, paused = 0, due = false, next, stalls, misapplied } = head;
-    const answers = head.answers?.map(({ id, value }) => answerOf(id, value)) ?? [];
-    const sent: { readonly to: string; readonly message: Packet }[] = [];
-    for (let i = 1; i < fields.length; i += 3)
-      sent.push({ to: fields[i] ?? '', message: { number: fields[i + 1] ?? '', text: fields[i + 2] ?? '' } });
-    const state = this.update(name, head);
-    return {
-      variables: paused > 0 ? NO_STATE : state,
-      status: { supports: this.supports, answers, pauses, paused, due, next, stalls, misapplied },
-      sent,
+    const status: Status = {
+      supports: this.supports,
+      answers: head.answers?.map(({ id, value }) => answerOf(id, value)) ?? [],
+      misapplied: head.misapplied,
+      pauses: fields.nextNumber(),
+      paused: fields.nextNumber(),
+      stalls: fields.nextNumber(),
+      next: fields.nextNumber() || undefined,
+      due: fields.next() === 'true',
     };
+    const sent: { readonly to: string; readonly message: Packet }[] = [];
+    while (fields.hasMore) sent.push({ to: fields.next(), message: { number: fields.next(), text: fields.next() } });
+    const state = this.update(name, head);
+    return { variables: status.paused > 0 ? NO_STATE : state, status, sent };
   }
 
   private update(name: string, { state, keptLog = 0, keptApplied = 0 }: Head): Fields {

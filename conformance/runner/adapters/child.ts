@@ -293,8 +293,9 @@ class Child {
     parts[0] = this.rest + parts[0];
     this.rest = parts.pop() ?? '';
     for (const line of parts) {
+      if (line === '') continue;
       if (/^\{\s*"lockstep"/.test(line)) this.lines.push(line);
-      else if (line !== '') this.log(`${line}\n`);
+      else this.log(`${line}\n`);
     }
     if (this.rest.length > MAX_LINE) this.end(`the adapter wrote a line of more than ${MAX_LINE} characters`);
     else if (this.lines.length >= this.expected) this.wake();

@@ -19,17 +19,13 @@ import (
 
 const packedVersion = 1
 
+// raftReply has the parts of a reply that most steps lack.
 type raftReply struct {
 	Lockstep     int            `json:"lockstep"`
 	Error        string         `json:"error,omitempty"`
 	BindingError string         `json:"bindingError,omitempty"`
 	Supports     []string       `json:"supports,omitempty"`
 	Answers      []clientAnswer `json:"answers,omitempty"`
-	Pauses       int            `json:"pauses,omitempty"`
-	Paused       int            `json:"paused,omitempty"`
-	Stalls       int            `json:"stalls,omitempty"`
-	Due          bool           `json:"due,omitempty"`
-	Next         int            `json:"next,omitempty"`
 	Misapplied   string         `json:"misapplied,omitempty"`
 	// State is nil if nothing has changed. Its Log and Applied leave out the first KeptLog and KeptApplied items, which the kit has.
 	State       *RaftState `json:"state,omitempty"`
@@ -116,13 +112,16 @@ func (s *raftServer[N]) decodeStep(kind string, rest fields) *raftStep {
 func (s *raftServer[N]) report(n *raftNode[N]) {
 	r, w := &s.reply, n.world
 	r.Error, r.BindingError, r.Misapplied, r.Answers = n.failure, bindingError, w.misapplied, w.answers
-	r.Pauses, r.Paused, r.Stalls, r.Due, r.Next = w.pauses, len(w.held), stalls.reached, n.isDue, n.next
 	if n.state != nil && n.state != n.reported {
 		r.setChanges(n.reported, *n.state)
 		n.reported = n.state
 	}
 	// The first newline ends any line that a logger left unfinished on the original stdout.
-	line := append(append(s.out.AvailableBuffer(), '\n'), encode(r)...)
+	line := r.appendJSON(append(s.out.AvailableBuffer(), '\n'))
+	for _, number := range []int{w.pauses, len(w.held), stalls.reached, n.next} {
+		line = strconv.AppendInt(append(line, '\t'), int64(number), 10)
+	}
+	line = strconv.AppendBool(append(line, '\t'), n.isDue)
 	slices.SortStableFunc(w.sent, func(a, b packet) int { return cmp.Compare(a.to, b.to) })
 	for _, p := range w.sent {
 		line = append(append(line, '\t'), p.to...)
@@ -132,6 +131,13 @@ func (s *raftServer[N]) report(n *raftNode[N]) {
 	}
 	w.sent = w.sent[:0]
 	_, _ = s.out.Write(append(line, '\n'))
+}
+
+func (r *raftReply) appendJSON(text []byte) []byte {
+	if r.State == nil && r.Supports == nil && r.Answers == nil && r.Error == "" && r.BindingError == "" && r.Misapplied == "" {
+		return append(text, `{"lockstep":1}`...)
+	}
+	return append(text, encode(r)...)
 }
 
 func (r *raftReply) setChanges(old *RaftState, state RaftState) {
