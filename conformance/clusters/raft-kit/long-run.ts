@@ -23,9 +23,10 @@ interface Link {
 const FAST: Link = { delay: 0, jitter: 0.04, loss: 0 };
 const CUT: Link = { delay: 0, jitter: 0, loss: 100 };
 const UNEVEN: Link = { delay: 0, jitter: 0.6, loss: 0 };
+const LOSSY: Link = { delay: 0, jitter: 0.1, loss: 40 };
 const FAULTY: readonly Link[] = [
   CUT,
-  { delay: 0, jitter: 0.1, loss: 40 },
+  LOSSY,
   { delay: 0.3, jitter: 0, loss: 0 },
   { delay: 0.9, jitter: 0, loss: 0 },
   UNEVEN,
@@ -46,7 +47,7 @@ const EPISODES = {
 } as const;
 
 /** Each run draws one of the weights of each request. */
-const REQUESTS = { submit: [8], compact: [0, 2, 6], query: [0, 0, 4], transfer: [0, 0, 1], reconfigure: [0, 0, 0, 2] } as const;
+const REQUESTS = { submit: [8], compact: [0, 0, 2, 6], query: [0, 0, 4], transfer: [0, 0, 1], reconfigure: [0, 0, 0, 2] } as const;
 
 /** Longer logs make every step slower, and seldom show more. */
 const MAX_COMMANDS = 60;
@@ -70,7 +71,7 @@ export class LongRun extends Dice implements Conditions {
   private readonly spans: Readonly<Record<'episode' | 'request' | 'hold', number>>;
   /** Chances in percent. `strike`, `restart` and `compact` apply to each change of a node. */
   private readonly odds: Readonly<Record<'strike' | 'restart' | 'compact' | 'straggler' | 'duplicate' | 'hold', number>>;
-  /** The node whose disk or threads are slow. */
+  /** The node that is held until `nextResume`. */
   private slow: string | undefined;
   /** A minority that is cut off, whatever the links are. Every node of the rest is then needed for each decision. */
   private outside: readonly string[] = [];
@@ -95,10 +96,10 @@ export class LongRun extends Dice implements Conditions {
     this.odds = {
       strike: this.pick([0, 2, 6, 15]),
       restart: this.pick([0, 0, 0, 8, 30]),
-      compact: this.requests.includes('compact') ? this.pick([0, 15, 70]) : 0,
+      compact: cluster.supports('compact') ? this.pick([0, 0, 15, 70, 100]) : 0,
       straggler: this.pick([0, 3, 15]),
       duplicate: faults.duplicates ? this.pick([0, 0, 10]) : 0,
-      hold: cluster.supports('pause') || cluster.supports('stall') ? this.pick([0, 20, 60]) : 0,
+      hold: cluster.supports('pause') || cluster.supports('stall') ? this.pick([0, 10, 35]) : 0,
     };
     this.faults = new FaultInjector(cluster, random);
     this.timeline = new Timeline(cluster, this, random);
@@ -113,7 +114,7 @@ export class LongRun extends Dice implements Conditions {
       if (timeline.now >= this.nextResume) yield* this.resume();
       for (const event of yield* timeline.advance(Math.min(this.nextEpisode, this.nextRequest, this.nextResume))) {
         if (this.chance(this.odds.duplicate)) timeline.post(event.received);
-        if (event.step.hold !== undefined) this.nextResume = Math.min(this.nextResume, this.within(this.spans.hold));
+        if (event.step.hold !== undefined && this.slow === undefined) yield* this.fallBehind(event.step.node);
         if (event.after !== event.before) yield* this.react(event);
       }
       if (cluster.suspect !== undefined) yield* new Adversary(cluster, this.random).exploit();
@@ -128,8 +129,28 @@ export class LongRun extends Dice implements Conditions {
     return Math.ceil(delay * this.timeout) + this.random.below(spread * this.timeout);
   }
 
-  holdOf(node: string): Step['hold'] {
-    return node === this.slow && this.chance(this.odds.hold) ? this.faults.anyHold() : undefined;
+  /** Most messages are heartbeats, so a step that has entries to store or to apply is far likelier to be held. */
+  holdOf(node: string, message?: Message): Step['hold'] {
+    const { cluster, odds } = this;
+    if (odds.hold === 0) return undefined;
+    if (this.slow !== undefined) return node === this.slow && this.chance(odds.hold / 10) ? this.faults.anyHold() : undefined;
+    const view = cluster.view(node);
+    const { log, commitIndex } = message?.sender ?? view;
+    const work = Math.max(0, commitIndex - view.commitIndex) + (log.length > view.log.length ? 0.2 : 0.05);
+    return this.chance(odds.hold * work) ? this.faults.anyHold() : undefined;
+  }
+
+  /** A node with a slow disk or slow threads often has slow links too, and the others move on without it. */
+  private *fallBehind(node: string): Waiting<void> {
+    this.slow = node;
+    this.nextResume = this.within(this.spans.hold);
+    if (this.chance(40)) return;
+    const outward = this.pick([CUT, this.pick(FAULTY)]);
+    const inward = this.pick([FAST, LOSSY]);
+    this.setLinks((from, to) => (from === node ? outward : to === node ? inward : FAST));
+    this.outside = [];
+    this.nextEpisode = this.nextResume;
+    for (const leader of this.cluster.leaders()) yield* this.submit(leader);
   }
 
   /** A random time within the next so many election timeouts. */
@@ -150,7 +171,6 @@ export class LongRun extends Dice implements Conditions {
     const { cluster, names, timeline } = this;
     this.nextEpisode = this.within(this.spans.episode);
     for (const name of names) timeline.setDown(name, false);
-    if (this.odds.hold > 0 && !names.some((name) => cluster.isHeld(name))) this.slow = this.chance(60) ? node : this.pick(names);
     if (kind === 'calm' || kind === 'partition' || (kind !== 'pivot' && this.chance(25))) this.outside = [];
 
     switch (kind) {
@@ -249,5 +269,6 @@ export class LongRun extends Dice implements Conditions {
     this.nextResume = Number.POSITIVE_INFINITY;
     if (this.chance(20)) yield* this.faults.endPauses();
     else if (this.slow !== undefined) yield* this.cluster.finish(this.slow);
+    this.slow = undefined;
   }
 }

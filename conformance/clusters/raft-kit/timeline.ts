@@ -25,7 +25,7 @@ export interface Conditions {
   readonly isOrdered: boolean;
   /** Undefined means that the message is lost. */
   delayOf(message: Message): number | undefined;
-  holdOf?(node: string): Step['hold'];
+  holdOf?(node: string, message?: Message): Step['hold'];
 }
 
 interface Host {
@@ -143,7 +143,7 @@ export class Timeline {
       const { message } = inbox[0];
       if (!this.cluster.canDeliver(message)) continue;
       const { from, number } = message;
-      steps.push({ type: 'deliver', node, after: this.elapse(host), hold: conditions.holdOf?.(node), from, number });
+      steps.push({ type: 'deliver', node, after: this.elapse(host), hold: conditions.holdOf?.(node, message), from, number });
     }
   }
 
