@@ -31,6 +31,8 @@ type Lab struct {
 	ReadsLog bool
 	// Prints is the file for the solution's output in the latest schedule. Without it, the output is discarded.
 	Prints string
+
+	places map[int]labPlace // of each command in the current cluster
 }
 
 // LabRaft has the methods that are the same in every year.
@@ -65,6 +67,7 @@ type labNode struct {
 	made      chan struct{} // closed when Make has returned
 	persister reflect.Value
 	service   *labService
+	logField  labLogField
 
 	state       RaftState
 	reading     chan struct{} // not nil while GetState runs, and closed when it returns
@@ -74,6 +77,7 @@ type labNode struct {
 // Serve is like Raft.Serve.
 func (lab Lab) Serve() {
 	network := &labNetwork{}
+	lab.places = map[int]labPlace{}
 	var prints *os.File
 	seedLabRandom()
 	adapter := Raft[*labNode]{
@@ -81,6 +85,7 @@ func (lab Lab) Serve() {
 			// The kit runs one cluster at a time, and creates its nodes in order.
 			if world.Node < slices.Min(world.Peers) {
 				network.values = nil
+				clear(lab.places)
 				prints.Close()
 				prints = lab.redirectPrints()
 			}
@@ -94,10 +99,11 @@ func (lab Lab) Serve() {
 			}
 			return lab.start(world, network, persister, old.service.history())
 		},
-		Deliver:   network.deliver,
-		Submit:    (*labNode).submit,
-		Read:      (*labNode).read,
-		HiddenLog: !lab.ReadsLog,
+		Deliver:    network.deliver,
+		Submit:     (*labNode).submit,
+		Read:       (*labNode).read,
+		HiddenLog:  !lab.ReadsLog,
+		GuessedLog: !lab.ReadsLog,
 		// Calls have their own timeouts, so this only lets read wait long enough to explain a deadlock.
 		CallTimeout: 4 * labDeadlockTime,
 	}
@@ -142,6 +148,7 @@ func (lab Lab) start(world *RaftWorld, network *labNetwork, persister reflect.Va
 	n.service = startLabService(n, applyCh, earlier)
 	me := reflect.ValueOf(slices.Index(names, world.Node)).Convert(signature.In(1))
 	n.raft = reflect.ValueOf(lab.Make).Call([]reflect.Value{peers, me, persister, applyCh})[0].Interface().(LabRaft)
+	n.logField = findLabLog(reflect.TypeOf(n.raft), labLogDepth)
 	close(n.made)
 	return n
 }
@@ -153,9 +160,9 @@ func (n *labNode) submit(command string) bool {
 		panic(usageError("the lab's adapter does not know the command " + command))
 	}
 	<-n.made
-	index, _, isLeader := n.raft.Start(number)
+	index, term, isLeader := n.raft.Start(number)
 	if isLeader {
-		n.service.promised[number] = index
+		n.places[number] = labPlace{index, term}
 	}
 	return isLeader
 }
@@ -213,6 +220,8 @@ func (n *labNode) currentState() RaftState {
 		state.SnapshotIndex, state.CommitIndex, isCandidate = n.raft.(LabLogReader).LockstepLog(func(term int, command any) {
 			state.Log = append(state.Log, RaftEntry{Term: term, Command: labCommand(labNumber(command))})
 		})
+	} else {
+		state.Log, state.CommitIndex = n.guessLog(), len(n.service.numbers)
 	}
 	if isLeader {
 		state.Role = "leader"

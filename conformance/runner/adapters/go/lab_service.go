@@ -15,10 +15,9 @@ const labSnapshotInterval = 10
 // labService is the state machine above a Raft. One goroutine reads the apply channel and calls Snapshot, as in the course's tests.
 type labService struct {
 	node          *labNode
-	numbers       []int       // the command of each applied index, or 0 for a no-op
-	applied       []string    // the same commands for the kit, without no-ops
-	earlier       []int       // the commands of earlier lives
-	promised      map[int]int // the index that Start returned for each command
+	numbers       []int    // the command of each applied index, or 0 for a no-op
+	applied       []string // the same commands for the kit, without no-ops
+	earlier       []int    // the commands of earlier lives
 	snapshotIndex int
 	requests      chan struct{}
 	wantsSnapshot bool
@@ -27,7 +26,7 @@ type labService struct {
 }
 
 func startLabService(n *labNode, applyCh reflect.Value, earlier []int) *labService {
-	s := &labService{node: n, earlier: earlier, applied: []string{}, promised: map[int]int{}, requests: make(chan struct{}, 1)}
+	s := &labService{node: n, earlier: earlier, applied: []string{}, requests: make(chan struct{}, 1)}
 	if stored, ok := n.persister.Interface().(interface{ ReadSnapshot() []byte }); ok && n.Snapshots {
 		snapshot := stored.ReadSnapshot()
 		if numbers, ok := decodeLabSnapshot(snapshot); ok {
@@ -100,15 +99,18 @@ func (s *labService) apply(index, number int) {
 	for s.node.IsLenient && !s.hasApplied && len(s.numbers) < min(index-1, len(s.earlier)) {
 		s.add(s.earlier[len(s.numbers)])
 	}
+	isFirst := !s.hasApplied
 	s.hasApplied = true
 	last := len(s.numbers)
-	promised, isPromised := s.promised[number]
+	promised, isPromised := s.node.places[number]
 	switch {
-	case isPromised && promised != index:
-		s.complain("got c%d with index %d, but Start returned index %d", number, index, promised)
+	case isPromised && promised.index != index:
+		s.complain("got c%d with index %d, but Start returned index %d", number, index, promised.index)
 	case index == last+1:
 		s.add(number)
 		s.wantsSnapshot = s.wantsSnapshot || (index+1)%labSnapshotInterval == 0
+	case index > last && isFirst:
+		s.complain("got index %d after index %d. A server that starts must apply all entries after its snapshot", index, last)
 	case index > last || !s.node.IsLenient:
 		s.complain("got index %d after index %d", index, last)
 	// A repeat without a command is the placeholder at the start of a log.

@@ -50,6 +50,8 @@ type Raft[N any] struct {
 	CallTimeout time.Duration
 	// HiddenLog means that Read cannot see Log and CommitIndex. It must then return Applied, and the rules about logs are not checked.
 	HiddenLog bool
+	// GuessedLog adds to HiddenLog that Log and CommitIndex are a guess, which steers the search and is never judged.
+	GuessedLog bool
 	// NoStalls lets each goroutine run until it blocks, for an adapter whose goroutines share a node without a lock. It hides races.
 	NoStalls bool
 }
@@ -119,7 +121,8 @@ func (r Raft[N]) serve() error {
 func (r Raft[N]) supports() []string {
 	features := []string{"clock", "overlap", "time"}
 	for name, isSet := range map[string]bool{"acknowledges": r.Acknowledges, "query": r.Query != nil, "transfer": r.Transfer != nil,
-		"compact": r.Compact != nil, "reconfigure": r.Reconfigure != nil, "hiddenLog": r.HiddenLog, "stall": !r.NoStalls} {
+		"compact": r.Compact != nil, "reconfigure": r.Reconfigure != nil, "hiddenLog": r.HiddenLog, "stall": !r.NoStalls,
+		"guessedLog": r.HiddenLog && r.GuessedLog} {
 		if isSet {
 			features = append(features, name)
 		}
