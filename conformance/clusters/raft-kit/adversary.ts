@@ -4,7 +4,8 @@
  */
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
-import type { Cluster, Event, Message } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Event, Message } from './events.ts';
 import { Dice, FaultInjector } from './faults.ts';
 import { HOOKS } from './nodes.ts';
 import type { Step } from './schedule.ts';

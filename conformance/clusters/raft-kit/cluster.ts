@@ -2,8 +2,9 @@
 import { TlaError } from '../../checker/index.ts';
 import type { Failure, Fields, Waiting } from '../../runner/index.ts';
 import { Clients, isRead } from './clients.ts';
+import type { Event, Goal, Message } from './events.ts';
 import { Monitor, type Observation } from './monitor.ts';
-import type { Answer, Feature, Input, Nodes, Output } from './nodes.ts';
+import type { Feature, Input, Nodes, Output } from './nodes.ts';
 import { isInvariant, isStepRule, PROPERTIES, type RaftRule, WITHOUT_LOGS } from './rules.ts';
 import { hasOverlap, positionOf, type Step } from './schedule.ts';
 import { type Entry, isUpToDate, UNSTARTED, type View, ViewReader } from './view.ts';
@@ -13,44 +14,6 @@ export interface Faults {
   readonly duplicates: boolean;
   readonly restarts: boolean;
   readonly overlaps: boolean;
-}
-
-export interface Message {
-  readonly type: 'deliver';
-  readonly from: string;
-  readonly node: string;
-  readonly number: number;
-  readonly body: unknown;
-  /** The position of the step that sent it, or -1 for the start. */
-  readonly cause: number;
-  /** The sender's view after that step. */
-  readonly sender: View;
-  status: 'sent' | 'delivered' | 'lost';
-}
-
-/** A step that has run. */
-export interface Event {
-  readonly step: Step;
-  readonly received: Message | undefined;
-  readonly sent: readonly Message[];
-  /** The name of the command or read that the step has started. */
-  readonly request: string | undefined;
-  readonly answers: readonly Answer[];
-  /** What the rules have seen. Undefined if there was nothing new. */
-  readonly observation: Observation | undefined;
-  readonly before: View;
-  /** The same object as `before` if nothing has changed. */
-  readonly after: View;
-  readonly replicated: number;
-}
-
-/** A formula of the specification that the cluster must reach after the faults, and its value after so many observations. */
-export interface Goal {
-  readonly name: 'AllHaveCommitted' | 'AllHaveApplied' | 'HandoverEnds';
-  readonly nodes: readonly string[];
-  readonly commands: readonly string[];
-  readonly holds: boolean;
-  readonly observed: number;
 }
 
 export interface Setup {
@@ -124,6 +87,8 @@ export class Cluster {
   /** The last evaluation of each goal, which the specification can confirm. */
   readonly goals: Map<Goal['name'], Goal> = new Map();
   hasRecovered = false;
+  /** The rules about time that were checked to their end, and held. */
+  readonly timely: RaftRule[] = [];
   /** Set if a rule about time has needed too many steps. */
   isTimingUndecided = false;
   /** Says how a rule was broken, where the steps do not show it. */

@@ -1,7 +1,8 @@
 /** Takes the steps of a plan, and mixes faults into them: lost and late messages, restarts, and races inside a step. */
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
-import type { Cluster, Event, Message } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Event, Message } from './events.ts';
 import type { Step } from './schedule.ts';
 import { isFork, isUpToDate } from './view.ts';
 

@@ -4,7 +4,8 @@
  */
 import { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
-import type { Cluster, Goal } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Goal } from './events.ts';
 
 /** The timeouts for each node, and the leaders, after which the cluster counts as stuck. */
 const TIMEOUTS = 20;

@@ -23,7 +23,8 @@ import {
 } from '../../checker/index.ts';
 import { findModule, packageRoot } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { Cluster, Goal } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Goal } from './events.ts';
 import type { Observation } from './monitor.ts';
 import { isInvariant, PROPERTIES, type RaftRule } from './rules.ts';
 import type { View } from './view.ts';

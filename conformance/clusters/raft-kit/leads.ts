@@ -1,7 +1,8 @@
 /** Remembers a short way to each fact that a run has shown, and proposes the least visited ones as the starts of new runs. */
 import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { Cluster, Event } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Event } from './events.ts';
 import { parseSchedule, type Schedule, scheduleText } from './schedule.ts';
 import { isFork, type View } from './view.ts';
 

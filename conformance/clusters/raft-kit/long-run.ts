@@ -8,7 +8,8 @@
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
 import { Adversary } from './adversary.ts';
-import type { Cluster, Event, Message } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Event, Message } from './events.ts';
 import { Dice, FaultInjector } from './faults.ts';
 import { positionOf, type Step } from './schedule.ts';
 import { type Conditions, Timeline } from './timeline.ts';

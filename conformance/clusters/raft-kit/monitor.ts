@@ -241,11 +241,11 @@ export class Monitor {
   /** Updates `past`. */
   private remember(server: Server, before: View): void {
     const { state, term, log } = server.view;
+    if (state === 'Leader') this.written.set(term, log);
     if (state === before.state && term === before.term && log === before.log) return;
     if (state === 'Candidate') server.ran = term;
     if (state !== 'Candidate' || term !== before.term) server.votes = NONE;
-    if (state === 'Leader') this.written.set(term, log);
-    else if (before.state === 'Leader') server.held.fill(0);
+    if (state !== 'Leader' && before.state === 'Leader') server.held.fill(0);
     for (const other of this.servers) {
       if (other.view.term !== term) continue;
       noteSupport(server, other);

@@ -3,7 +3,8 @@
  * So the run is repeated with some of those others cut off just before they get it. The loser then belongs to a bare majority.
  */
 import type { Random } from '../../checker/index.ts';
-import type { Cluster, Event } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Event } from './events.ts';
 import { commonLength } from './view.ts';
 
 /** The steps to repeat, up to a loss. Undefined if the run has none. */

@@ -2,11 +2,12 @@
 import { inspect } from 'node:util';
 import { alignColumns, counted, isAnyError, oneLine, truncate } from '../../support/index.ts';
 import { isRead } from './clients.ts';
-import type { Cluster, Event } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Event } from './events.ts';
+import { type Found, scheduleOf } from './findings.ts';
 import { definitionOf } from './judge.ts';
 import { isLiveness, type RaftRule } from './rules.ts';
 import { scheduleText, stepText } from './schedule.ts';
-import { type Found, scheduleOf } from './search.ts';
 import { eventsUpTo } from './shrink.ts';
 import type { View } from './view.ts';
 

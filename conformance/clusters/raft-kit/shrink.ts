@@ -1,10 +1,13 @@
 /** Removes the steps that a failure does not need. */
 import type { Waiting } from '../../runner/index.ts';
-import type { Cluster, Event, Message } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Event, Message } from './events.ts';
 import { heal } from './heal.ts';
 import { isLiveness, isTimed, type RaftRule } from './rules.ts';
 import { healOnClock } from './timing.ts';
 
+/** A cluster that is stuck may take many more steps, but then a few attempts would use up the budget. */
+const MAX_COST = 1500;
 /** An edit is tried on at most about this many parts of a schedule. */
 const FINEST_SPLIT = 32;
 
@@ -33,7 +36,7 @@ export function* shrink(failed: Cluster, rule: RaftRule, fresh: () => Waiting<Cl
     yield* repeat(run, events, isLoose);
     if (isTimed(rule)) yield* healOnClock(run, failed.down, rule === 'LeaderStays');
     else if (isLiveness(rule)) yield* heal(run, failed.down);
-    left -= 1 + run.events.length;
+    left -= 1 + Math.min(run.events.length, MAX_COST);
     if (run.broken.has(rule)) best = run;
   }
 

@@ -25,6 +25,7 @@ export class Tally {
     if (run.hasUncheckedReads) this.count('schedules with unchecked reads');
     if (run.isTimingUndecided) this.count('schedules with undecided timing');
     if (run.hasRecovered) this.count('recoveries');
+    for (const rule of run.timely) this.count(`held ${rule}`);
     for (const { value } of run.committed) if (commands.has(value)) this.count('commands committed');
 
     for (const { step, before, after, answers } of events) {

@@ -10,7 +10,8 @@
  */
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
-import type { Cluster, Event, Message } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { Event, Message } from './events.ts';
 import type { Step } from './schedule.ts';
 
 /** How the network and the hosts behave. Times are whole milliseconds. */

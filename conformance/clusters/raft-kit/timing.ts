@@ -62,6 +62,7 @@ export function* healOnClock(cluster: Cluster, down: readonly string[], watches:
   const up = yield* endFaults(cluster, down);
   const run = new HealthyRun(cluster, up);
   yield* run.recover();
+  if (cluster.hasRecovered) cluster.timely.push('RecoversInTime');
   if (watches && down.length === 0 && cluster.hasRecovered) yield* run.keepLeader();
 }
 
@@ -103,23 +104,31 @@ class HealthyRun {
     const { cluster, timeline } = this;
     const firstTerm = newestTerm(cluster);
     const start = timeline.now;
-    const span = STABLE_TIMEOUTS * this.timeout;
 
-    for (let lost = 0; lost < LOST_LEADERS; ) {
-      const term = newestTerm(cluster);
-      const end = timeline.now + span;
-      let hasLed = false;
-      while (!hasLed || newestTerm(cluster) === term) {
-        if (timeline.now >= end || this.mustStop()) return;
-        // The cluster is idle at first, because commands can hide missing heartbeats.
-        if (timeline.now > end - span / 3) yield* this.submit();
-        hasLed ||= cluster.leaders().some((name) => cluster.view(name).term >= term);
-        yield* timeline.advance(end);
-      }
-      if (timeline.now > AFTERMATH) lost++;
+    for (let lost = 0; lost < LOST_LEADERS; lost += timeline.now > AFTERMATH ? 1 : 0) {
+      const lasts = yield* this.leaderLasts();
+      if (lasts) cluster.timely.push('LeaderStays');
+      if (lasts || this.mustStop()) return;
     }
     const rise = `from ${firstTerm} to ${newestTerm(cluster)} in ${secondsText(timeline.now - start)}`;
-    cluster.breaks('LeaderStays', `The cluster recovers, but then its term rises ${rise}, without any fault.`);
+    cluster.breaks('LeaderStays', `The cluster recovers, but no leader lasts. Without any fault, its term goes ${rise}.`);
+  }
+
+  /** Waits for a leader, and then until it has led for long enough or has lost its term. */
+  private *leaderLasts(): Waiting<boolean> {
+    const { cluster, timeline } = this;
+    const span = STABLE_TIMEOUTS * this.timeout;
+    const isLed = (): boolean => cluster.leaders().some((name) => cluster.view(name).term === newestTerm(cluster));
+    for (const end = timeline.now + span; !isLed() && timeline.now < end && !this.mustStop(); ) yield* timeline.advance(end);
+
+    const term = newestTerm(cluster);
+    for (const end = timeline.now + span; isLed() && newestTerm(cluster) === term && !this.mustStop(); ) {
+      if (timeline.now >= end) return true;
+      // The cluster is idle at first, because commands can hide missing heartbeats.
+      if (timeline.now > end - span / 3) yield* this.submit();
+      yield* timeline.advance(end);
+    }
+    return false;
   }
 
   private mustStop(): boolean {

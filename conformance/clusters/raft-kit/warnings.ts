@@ -1,9 +1,9 @@
 /** Explains the results that may be bugs, but do not fail the check. */
 import { oneLine, truncate } from '../../support/index.ts';
+import type { Findings } from './findings.ts';
 import type { Nodes } from './nodes.ts';
 import { errorText, findingOf, findingText, type RaftFinding } from './report.ts';
 import { explorerLink } from './run-module.ts';
-import type { Search } from './search.ts';
 
 /** A warning, as `--json` prints it. */
 export interface RaftWarning {
@@ -16,7 +16,7 @@ export interface RaftWarning {
 const ADVICE =
   'If your transport can start a handler before the previous one has finished, this is a bug: set `overlaps: true` in the binding, and it fails the check. Otherwise set `overlaps: false`.';
 
-export function overlapWarnings({ found, foundWithOverlaps }: Search, isChild: boolean, cwd: string): readonly RaftWarning[] {
+export function overlapWarnings({ found, foundWithOverlaps }: Findings, isChild: boolean, cwd: string): readonly RaftWarning[] {
   return [...foundWithOverlaps]
     .filter(([rule]) => !found.has(rule))
     .map(([rule, one]) => {
@@ -29,7 +29,7 @@ export function overlapWarnings({ found, foundWithOverlaps }: Search, isChild: b
 const CLOCK_ADVICE =
   'If the binding keeps the timeouts of real use, this is a bug: set `sharedClock: true` in the binding, and it fails the check. Otherwise set `sharedClock: false`.';
 
-export function clockWarnings({ foundOnClock }: Search, isChild: boolean, cwd: string): readonly RaftWarning[] {
+export function clockWarnings({ foundOnClock }: Findings, isChild: boolean, cwd: string): readonly RaftWarning[] {
   return [...foundOnClock].map(([rule, one]) => {
     const finding = findingOf(rule, one, explorerLink(one.run, rule, cwd));
     const details = `${CLOCK_ADVICE}\n\n${findingText(finding, one.run, isChild)}`;

@@ -95,6 +95,11 @@ function kitText({ name, bounds, result: { actions, transitions } }: ModelReport
       : []),
     ...(unreported === '' ? [] : [`The code broke rules for steps, which \`level: 'steps'\` reports: ${unreported}.`]),
     `Progress after the faults was seen in ${count('recoveries', 'schedule')}.`,
+    ...(actions.has('held RecoversInTime')
+      ? [
+          `On one clock, RecoversInTime held in ${count('held RecoversInTime', 'schedule')}, and LeaderStays in ${actions.get('held LeaderStays') ?? 0}.`,
+        ]
+      : []),
     `The specification confirmed the search's checks in ${count('schedules judged by the specification', 'schedule')}.`,
     ...(limits.length === 0 ? [] : [`Limits: ${limits.join('; ')}.`]),
     bounds,

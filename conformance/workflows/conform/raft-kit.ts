@@ -61,7 +61,7 @@ export async function runKit(
     .finally(() => finished(nodes.close()));
   const gap = stopped ?? gapOf(search, nodes, task);
   // A cluster that shows no command cannot show progress, and the likely cause is the binding.
-  const showsProgress = search.tally.showsCommands || search.features.has('hiddenLog') || !search.tally.counts.has('submit');
+  const showsProgress = search.tally.showsCommands || search.harness.features.has('hiddenLog') || !search.tally.counts.has('submit');
   const shown = [...search.found].filter(([rule]) => !isLiveness(rule) || showsProgress);
   const reports = shown.map(([rule, found]) => ({ ...found, finding: findingOf(rule, found, explorerLink(found.run, rule, cwd)) }));
   const findings = reports.map(({ finding }) => finding);
@@ -78,17 +78,17 @@ export async function runKit(
     ? [`If a difference is harmless in your design, add its name to ${kit.commandLine ? '--accept' : "the binding's `accept`"}.`]
     : [];
   const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
-  const ofOverlaps = overlapWarnings(search, kit.isChild, cwd);
+  const ofOverlaps = overlapWarnings(search.findings, kit.isChild, cwd);
   const assumption = ofOverlaps.length === 0 ? undefined : 'handlers never overlap';
   return {
     ...base,
-    bounds: boundsOf(kit, search.features, search.tally.hasOverlapped && assumption === undefined),
+    bounds: boundsOf(kit, search.harness.features, search.tally.hasOverlapped && assumption === undefined),
     kit: {
       ...base.kit,
       findings,
-      hasHiddenLogs: search.features.has('hiddenLog') || undefined,
+      hasHiddenLogs: search.harness.features.has('hiddenLog') || undefined,
       limits,
-      warnings: [...ofOverlaps, ...clockWarnings(search, kit.isChild, cwd), ...refusalWarnings(nodes)],
+      warnings: [...ofOverlaps, ...clockWarnings(search.findings, kit.isChild, cwd), ...refusalWarnings(nodes)],
       assumption,
     },
     details: [...texts, ...advice, ...notes].join('\n\n'),
@@ -119,7 +119,7 @@ const EFFECTS = [
 
 /** The reason why a run without a finding shows nothing, or less than the binding asks for. */
 function gapOf(
-  { tally: { counts, steps, showsCommands }, found, features }: RaftSearch,
+  { tally: { counts, steps, showsCommands }, found, harness: { features } }: RaftSearch,
   { refusals }: RaftNodes,
   { walks }: Walking,
 ): string | undefined {
@@ -135,7 +135,10 @@ function gapOf(
   return `no log showed a submitted command${cause('Submit')}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
 }
 
-function limitsOf({ skipped, isDeterministic, features, tally: { counts } }: RaftSearch, { pending }: RaftNodes): readonly string[] {
+function limitsOf(
+  { skipped, harness: { isDeterministic, features }, tally: { counts } }: RaftSearch,
+  { pending }: RaftNodes,
+): readonly string[] {
   const unchecked = counts.get('schedules with unchecked reads');
   const undecided = counts.get('schedules with undecided timing');
   return [
@@ -152,7 +155,7 @@ function limitsOf({ skipped, isDeterministic, features, tally: { counts } }: Raf
 
 function boundsOf(
   { sizes, sharedClock, faults: { isOrdered, duplicates, restarts, overlaps: mayOverlap } }: Kit,
-  features: RaftSearch['features'],
+  features: RaftSearch['harness']['features'],
   overlaps: boolean,
 ): string {
   const faults = ['lost', 'delayed', ...(isOrdered ? [] : ['reordered']), ...(duplicates ? ['duplicated'] : [])];

@@ -8,15 +8,16 @@ const SMALL = { nodes: [3], runs: 12 } as const;
 const LOSES_ENTRY = BUGS['loses its last entry in a restart'];
 const FIGURE_8 = BUGS['commits an entry of an older term (Figure 8)'];
 const FORGETS_VOTE = BUGS['forgets its vote in a restart'];
+const IGNORES_HEARTBEATS = BUGS['ignores empty heartbeats when it resets its timer'];
 
 function run(edits: Edits, options: Options, maxStates?: number): Check {
   const assertion = async () => expectLockstep(bindingOf(edits, { ...SMALL, ...options }), maxStates === undefined ? {} : { maxStates });
   return () => outcomeOf(assertion());
 }
 
-function warnings(options: Options): Check {
+function warnings(options: Options, edits: Edits = {}): Check {
   return async () => {
-    const report = await reportOf(bindingOf({}, { ...SMALL, ...options }));
+    const report = await reportOf(bindingOf(edits, { ...SMALL, ...options }));
     return { passed: true, text: report.warnings.map(({ details }) => details).join('\n') };
   };
 }
@@ -43,7 +44,7 @@ export const OF_RAFT_KIT: readonly Remedy[] = [
     name: 'accept, if no other rule notices the bug',
     before: run(FIGURE_8, { level: 'steps' }),
     advice: "add its name to the binding's `accept`",
-    after: run(FIGURE_8, { level: 'steps', accept: ['CommitsOwnTerm'] }),
+    after: run(FIGURE_8, { level: 'steps', runs: 2, accept: ['CommitsOwnTerm'] }),
     loses: 'except: accepted CommitsOwnTerm',
   },
   {
@@ -52,6 +53,13 @@ export const OF_RAFT_KIT: readonly Remedy[] = [
     advice: 'set `overlaps: false`',
     after: run({}, { deliver: failOnOverlap, overlaps: false }),
     loses: 'one handler at a time',
+  },
+  {
+    name: 'sharedClock: false',
+    before: warnings({}, IGNORES_HEARTBEATS),
+    advice: 'set `sharedClock: false`',
+    after: run(IGNORES_HEARTBEATS, { sharedClock: false }),
+    loses: 'no rules about time',
   },
   {
     name: 'restarts: false',

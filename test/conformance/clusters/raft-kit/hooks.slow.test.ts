@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { checkModel } from '../../../../conformance/checker/index.ts';
 import { RaftSearch, withSchedule } from '../../../../conformance/clusters/index.ts';
+import { scheduleOf } from '../../../../conformance/clusters/raft-kit/findings.ts';
 import { HOOKS } from '../../../../conformance/clusters/raft-kit/nodes.ts';
 import { PROPERTIES, type RaftRule, RULES } from '../../../../conformance/clusters/raft-kit/rules.ts';
 import { parseSchedule, scheduleText } from '../../../../conformance/clusters/raft-kit/schedule.ts';
-import { scheduleOf } from '../../../../conformance/clusters/raft-kit/search.ts';
 import { subjectOf } from '../../../../conformance/explorer/index.ts';
 import { modelOf, specTexts } from '../../../../conformance/explorer/session/spec.ts';
 import { finished } from '../../../../conformance/runner/index.ts';
@@ -102,9 +102,18 @@ it.each<[string, FullOptions]>([
   await expect(expectLockstep(fullBinding({}, { runs: 15, ...options }))).rejects.toThrow(message);
 });
 
-it('a schedule keeps its pauses and the steps of hooks', () => {
-  const text = 'nodes 3; submit n1 pause 2; resume n1; deliver n1>n2 1 overlap; query n2; compact n3; transfer n1 n2; remove n1 n3 pause 1';
+it('a schedule keeps its pauses, its times and the steps of hooks', () => {
+  const text =
+    'nodes 3; submit n1 pause 2; resume n1; deliver n1>n2 1 overlap; query n2; compact n3; transfer n1 n2; remove n1 n3 pause 1; wait n2 for 30 stall 2; deliver n2>n1 1 after 4; heal on one clock without n3';
   expect(scheduleText(parseSchedule(text))).toBe(text);
-  for (const step of ['restart n1 pause 1', 'timer n1 overlap', 'add n1', 'query n1 n2', 'timer n1 pause 0'])
+  for (const step of [
+    'restart n1 pause 1',
+    'timer n1 overlap',
+    'add n1',
+    'query n1 n2',
+    'timer n1 pause 0',
+    'wait n1 for 0',
+    'restart n1 after 3',
+  ])
     expect(() => parseSchedule(`nodes 3; ${step}`)).toThrow('is not a step');
 });

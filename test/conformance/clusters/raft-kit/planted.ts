@@ -34,6 +34,13 @@ export const BUGS = {
   'counts an acknowledgement of an earlier term': { ' || reply.term !== this.disk.term': '' },
   'takes any acknowledgement for one of its whole log': { 'Math.max(reply.index,': 'Math.max(this.disk.log.length,' },
   'keeps matchIndex from an earlier term': { 'this.matchIndex.clear();': '' },
+  'ignores empty heartbeats when it resets its timer': {
+    'if (isCurrent) this.follow();': "if (isCurrent && (entries.length > 0 || this.role !== 'follower')) this.follow();",
+  },
+  'has a fixed timeout, and resets it at every new term': {
+    '150 * Math.random()': '40 * this.id[1]',
+    "if (this.role !== 'follower') this.follow();": 'this.follow();',
+  },
   'never lowers nextIndex': { 'if (!reply.success) {': 'if (!reply.success) { return;' },
 } satisfies Record<string, Edits>;
 

@@ -11,6 +11,8 @@ const BREAKS = {
   LeaderCompleteness: BUGS['loses its last entry in a restart'],
   StateMachineSafety: { 'this.disk.log.slice(this.commitIndex, index)': 'this.disk.log.slice(this.applied.length)' },
   Progress: BUGS['never lowers nextIndex'],
+  RecoversInTime: BUGS['has a fixed timeout, and resets it at every new term'],
+  LeaderStays: BUGS['ignores empty heartbeats when it resets its timer'],
   NoExceptions: { '[index - 1]?.term ?? 0': '[index - 1].term' },
   TermNeverDecreases: BUGS['forgets its term in a restart'],
   CandidateStartsNewTerm: { 'this.disk.term += 1;': '' },
@@ -35,7 +37,7 @@ it('every rule has a planted bug, here or in the tests of the hooks', () => {
 it.each(Object.entries(BREAKS))(
   'a bug that breaks %s gets a schedule that fails with the bug and passes without it',
   async (rule, edits) => {
-    const options = { level: 'steps', accept: RULES.filter((other) => other !== rule), nodes: [3], runs: 25 } as const;
+    const options = { level: 'steps', accept: RULES.filter((other) => other !== rule), nodes: [3], runs: 25, sharedClock: true } as const;
     const { findings } = await reportOf(bindingOf(edits, options));
     expect(findings).toMatchObject([{ rule, isRepeatable: true, statement: expect.stringMatching(/^[A-Z].+\.$/) }]);
     const schedule = findings[0]?.schedule ?? '';
@@ -73,6 +75,10 @@ describe('legal variations', () => {
       { '&& this.termAt(index) === this.disk.term': '&& (this.termAt(index) === this.disk.term || copies > this.peers.length)' },
     ],
     'sends one entry per heartbeat': [{ 'log.slice(prevIndex)': 'log.slice(prevIndex, prevIndex + 1)', 'this.replicate(from);': '' }],
+    'has timeouts of 15 to 30 ms': [{ ', 50)': ', 4)', '150 + 150 *': '15 + 15 *' }],
+    'has timeouts of 15 to 30 s': [{ ', 50)': ', 5000)', '150 + 150 *': '15000 + 15000 *' }],
+    'has a different fixed timeout on each node': [{ '150 * Math.random()': '37 * this.id[1]' }],
+    'polls every 5 ms': [{ 'this.send = send;': 'this.send = send; setInterval(() => {}, 5);' }],
     'sends each message after 5 ms': [{ 'this.send = send;': 'this.send = (to, message) => setTimeout(send, 5, to, message);' }],
     'ignores candidates while it has a leader': [
       {
@@ -114,8 +120,8 @@ describe('legal variations', () => {
   };
 
   it.each(Object.entries(VARIATIONS))('neither level reports a correct Raft that %s', async (_, [edits, options]) => {
-    const { details, limits, result } = await reportOf(bindingOf(edits, { level: 'steps', runs: 20, ...options }));
-    expect([details, limits, result.verdict]).toEqual(['', [], 'identical']);
+    const { details, limits, warnings, result } = await reportOf(bindingOf(edits, { level: 'steps', runs: 20, ...options }));
+    expect([details, limits, warnings, result.verdict]).toEqual(['', [], [], 'identical']);
     expect(result.actions.get('recoveries')).toBeGreaterThanOrEqual(4);
   });
 });

@@ -8,4 +8,5 @@ export const binding = raftBinding<Raft, Message>({
   submit: (node, command) => node.submit(command),
   read: ({ disk, role, commitIndex, applied }) => ({ term: disk.term, role, log: disk.log, commitIndex, applied }),
   overlaps: true, // false if your transport awaits each async handler before it starts the next
+  sharedClock: true, // remove this if the node has no timers of its own
 });

@@ -1,0 +1,130 @@
+/** Keeps one short run for each broken rule, and decides whether it fails the check or only warns. */
+import type { Waiting } from '../../runner/index.ts';
+import type { Cluster } from './cluster.ts';
+import type { Harness } from './harness.ts';
+import { isLiveness, isTimed, type RaftRule } from './rules.ts';
+import { hasOverlap, type Schedule, withoutOverlaps } from './schedule.ts';
+import { eventsUpTo, shrink } from './shrink.ts';
+import type { Tally } from './tally.ts';
+
+export interface Found {
+  readonly run: Cluster;
+  /** False if the same steps did not break the rule again. */
+  readonly isRepeatable: boolean;
+}
+
+/** After a finding, the search looks for other rules in this many more runs. */
+const RUNS_AFTER_FINDING = 300;
+/** A shrunk schedule counts as repeatable if it breaks its rule this many times in a row. A run without progress is long, so once is enough. */
+const CONFIRMATIONS = 3;
+/** The steps for shrinking a finding. Faster nodes get a multiple. */
+const SHRINK_STEPS = 40_000;
+/** A finding with more steps is replaced if a later run breaks its rule much sooner. */
+const READABLE_STEPS = 40;
+
+export function scheduleOf(run: Cluster, rule: RaftRule): Schedule {
+  return {
+    size: run.setup.names.length,
+    steps: eventsUpTo(run, rule).map(({ step }) => step),
+    down: isLiveness(rule) ? run.down : undefined,
+    isOnClock: isTimed(rule),
+  };
+}
+
+/** Each repetition of a stuck step would take another time limit. */
+function isStuck({ failure }: Cluster): boolean {
+  return failure !== undefined && / within [\d.]+ s/.test(failure.error);
+}
+
+export class Findings {
+  readonly found: Map<RaftRule, Found> = new Map();
+  /** The violations that were seen only with overlaps, if the binding does not say whether its handlers can overlap. */
+  readonly foundWithOverlaps: Map<RaftRule, Found> = new Map();
+  /** The violations of the rules about time, if the binding has not asked for these rules. */
+  readonly foundOnClock: Map<RaftRule, Found> = new Map();
+  private readonly harness: Harness;
+  private readonly tally: Tally;
+  private lastFinding = Number.POSITIVE_INFINITY;
+  /** The length of each finding before it was shrunk. */
+  private readonly fullLengths: Map<RaftRule, number> = new Map();
+
+  constructor(harness: Harness, tally: Tally) {
+    this.harness = harness;
+    this.tally = tally;
+  }
+
+  /** Whether the search should stop, because it has long found nothing new after a violation. */
+  get areEnough(): boolean {
+    return this.tally.runs >= this.lastFinding + RUNS_AFTER_FINDING;
+  }
+
+  /** Whether no run has broken a rule yet. A run without progress is too long to try again and again. */
+  isOpen(rule: RaftRule): boolean {
+    const isFound = this.found.has(rule) || this.foundWithOverlaps.has(rule) || this.foundOnClock.has(rule);
+    return !isFound && !this.tally.counts.has(`accepted ${rule}`);
+  }
+
+  *record(run: Cluster, kind: 'saved' | 'planned' | 'long'): Waiting<void> {
+    const { tally } = this;
+    const { kit } = this.harness;
+    tally.add(run, kind === 'long');
+    for (const rule of run.broken.keys()) {
+      if (kit.accept.includes(rule)) tally.count(`accepted ${rule}`);
+      else if (!this.harness.isReported(rule)) tally.count(`unreported ${rule}`);
+      else if (this.found.has(rule)) yield* this.improve(run, rule);
+      else if (isTimed(rule) && kit.sharedClock !== true && kind !== 'saved') yield* this.keep(this.foundOnClock, run, rule);
+      else if (this.harness.overlaps === 'excused' && hasOverlap(scheduleOf(run, rule).steps)) yield* this.excuse(run, rule);
+      else yield* this.keep(this.found, run, rule);
+    }
+  }
+
+  /** Long runs shrink badly, so a later run may give a much shorter report. */
+  private *improve(run: Cluster, rule: RaftRule): Waiting<void> {
+    const known = eventsUpTo(this.found.get(rule)?.run ?? run, rule).length;
+    const { length } = eventsUpTo(run, rule);
+    const isPromising = known > READABLE_STEPS && 1.5 * length < (this.fullLengths.get(rule) ?? 0);
+    if (!isPromising || this.harness.overlaps === 'excused' || isStuck(run)) return;
+    const short = yield* this.shortened(run, rule);
+    if (eventsUpTo(short.run, rule).length < known) this.found.set(rule, short);
+  }
+
+  /** Keeps a violation as a warning, unless it also occurs without the overlaps. Every run is tried, because two bugs may break one rule. */
+  private *excuse(run: Cluster, rule: RaftRule): Waiting<void> {
+    const { found, foundWithOverlaps } = this;
+    yield* this.recordWithoutOverlaps(run, rule);
+    if (!found.has(rule) && !foundWithOverlaps.has(rule)) {
+      const short = yield* this.keep(foundWithOverlaps, run, rule);
+      if (!hasOverlap(scheduleOf(short.run, rule).steps)) found.set(rule, short);
+      else if (short.run !== run) yield* this.recordWithoutOverlaps(short.run, rule);
+    }
+  }
+
+  private *recordWithoutOverlaps(run: Cluster, rule: RaftRule): Waiting<void> {
+    yield* this.record(yield* this.harness.replay(withoutOverlaps(scheduleOf(run, rule))), 'planned');
+  }
+
+  private *keep(findings: Map<RaftRule, Found>, run: Cluster, rule: RaftRule): Waiting<Found> {
+    const whole = { run, isRepeatable: true };
+    this.harness.confirm(run, false);
+    // An interruption while shrinking must not lose the finding.
+    findings.set(rule, whole);
+    // A warning about time must not cut short the search for violations.
+    if (findings !== this.foundOnClock) this.lastFinding = isStuck(run) ? Number.NEGATIVE_INFINITY : this.tally.runs;
+    const short = isStuck(run) ? whole : yield* this.shortened(run, rule);
+    findings.set(rule, short);
+    return short;
+  }
+
+  private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
+    const empty = { size: failed.setup.names.length, steps: [] };
+    const run = yield* shrink(failed, rule, () => this.harness.replay(empty, rule), SHRINK_STEPS * Math.ceil(this.harness.pace / 2));
+    this.fullLengths.set(rule, eventsUpTo(failed, rule).length);
+    this.harness.confirm(run, !isLiveness(rule));
+    let again = run;
+    for (let n = 0; n < (isLiveness(rule) ? 1 : CONFIRMATIONS); n++) {
+      again = yield* this.harness.replay(scheduleOf(run, rule), rule);
+      if (!again.broken.has(rule)) return { run, isRepeatable: false };
+    }
+    return { run: again, isRepeatable: true };
+  }
+}
