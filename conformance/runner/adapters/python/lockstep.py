@@ -222,16 +222,11 @@ class _Session(Generic[System]):
 class _PicklingWorld(World):
     """Sends messages as pickles, because JSON would change bytes, tuples, integer keys and classes."""
 
-    def __init__(self, peers: list[str]) -> None:
-        super().__init__()
-        self._peers = list(peers)
-        # The first failure of the transport or the disk. It is recorded, because the node may catch the exception.
-        self._failure: str | None = None
+    # The first failure of the transport or the disk. It is recorded, because the node may catch the exception.
+    _failure: str | None = None
 
     def send(self, to: str, message: object = None, payload: object = None) -> None:
         try:
-            if to != self.node and to not in self._peers:
-                raise ValueError(f"the other nodes are {', '.join(self._peers)}")
             super().send(to, repr(message), pickle.dumps({"message": message, "payload": payload}).hex())
         except Exception as error:
             self._fail(f"pickle and send the message {reprlib.repr(message)} to {to!r}", error)
@@ -254,7 +249,7 @@ class _Node(_Session[System]):
         report: dict[str, Any] = {}
         try:
             if "create" in request:
-                self.world = _PicklingWorld(request["create"].get("peers", [])) if request["node"] else World()
+                self.world = _PicklingWorld() if request["node"] else World()
                 self.world.node = request["node"]
                 self.system = self.reach([], report)
             else:

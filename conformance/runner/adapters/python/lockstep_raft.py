@@ -173,6 +173,7 @@ class _Host:
     def __init__(self, adapter: RaftAdapter[Any], wire: _PicklingWorld, peers: list[str]) -> None:
         self.adapter = adapter
         self.wire = wire
+        self.receivers = [wire.node, *peers]
         self.world = RaftWorld(self, wire.node, peers)
         self.loop = _Loop(1000, random.Random(wire.node))
         # Collecting a crashed loop would run its `finally` blocks, which could write to the storage of the new node.
@@ -215,6 +216,8 @@ class _Host:
 
     def send(self, to: str, message: object, ids: dict[str, int]) -> None:
         self.loop.require_running()
+        if to not in self.receivers:
+            self.wire._fail(f"send the message {message!r:.200} to {to!r}", ValueError(f"the nodes are {', '.join(self.receivers)}"))
         self.has_sent = True
         self.wire.send(to, message, ids)
 

@@ -86,7 +86,7 @@ it('`after` fires the timers before the input, and `next` is the time until the 
 
 it.for([
   ['w.send("n2", ["vote", lambda: 0])', "cannot pickle and send the message ['vote', "],
-  ['await w.call("n9", "vote")', "'vote' to 'n9': ValueError: the other nodes are n2"],
+  ['await w.call("n9", "vote")', "'vote' to 'n9': ValueError: the nodes are n1, n2"],
   ['w.send("n2", Unreadable())', 'cannot unpickle the message <__main__.Unreadable'],
   ['w.disk.set("log", lambda: 0)', "cannot pickle the stored value 'log'"],
   ['w.disk.set("log", Unreadable()); w.disk.get("log")', "cannot unpickle the stored value 'log'"],
