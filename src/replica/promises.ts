@@ -1,6 +1,7 @@
 import { read } from '../core/index.ts';
+import { parsed } from '../core/json.ts';
 import type { Clock, Timing } from './elections.ts';
-import { type Change, type Key, parsed, type Records, recordsOf } from './records.ts';
+import { type Change, type Key, type Records, recordsOf } from './records.ts';
 
 /** The record of how long a replica's promises not to vote last, in milliseconds. Earlier releases ignore it. */
 export interface StoredPromise {

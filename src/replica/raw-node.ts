@@ -1,11 +1,12 @@
 import { read } from '../core/index.ts';
+import { parsed } from '../core/json.ts';
 import type { View } from './contract/runnable.ts';
 import { type Acceptance, type Body, type ClusterChange, Loop, type Message, type Refusal } from './loop.ts';
 import { checkName, whyNoSources } from './names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName, withProtocol } from './protocols/index.ts';
 import { randomOf } from './random.ts';
 import { RawLinks, readBody } from './raw-links.ts';
-import { type Change, type Key, parsed, type Records, recordsOf } from './records.ts';
+import { type Change, type Key, type Records, recordsOf } from './records.ts';
 import { openReplica } from './replica.ts';
 import { createTracer } from './trace/tracer.ts';
 

@@ -1,5 +1,6 @@
 import { propertiesOf } from '../core/assert.ts';
 import { changedPlaces, read } from '../core/index.ts';
+import { parsed } from '../core/json.ts';
 import type { Stored } from './contract/runnable.ts';
 
 /** The durable state of a replica as records of a key-value storage, and the changes between two such states (spec/storage/Records.tla). */
@@ -20,15 +21,6 @@ export interface Change {
 
 /** The records of a replica, as they are on the disk. */
 export type Records = readonly (readonly [key: Key, value: string])[];
-
-/** Parses JSON. Returns `undefined` if it is invalid. */
-export function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 export function recordsOf(part: Key['part'], records: Records): Records {
   return records.filter(([key]) => key.part === part);

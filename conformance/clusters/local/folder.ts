@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { propertiesOf } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
+import { parsed } from '../../../src/core/json.ts';
 import { foreignFiles } from '../../../src/node/server/disk/foreign-files.ts';
 import { type ProtocolName, protocolName } from '../../../src/replica/protocols/index.ts';
-import { parsed } from '../../../src/replica/records.ts';
 import { usageError } from '../../checker/index.ts';
 import { readTextFile } from '../../support/index-node.ts';
 

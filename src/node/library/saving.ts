@@ -1,6 +1,6 @@
 import { asGiven } from '../../core/assert.ts';
 import { read } from '../../core/index.ts';
-import { parsed } from '../../replica/records.ts';
+import { parsed } from '../../core/json.ts';
 import type { Loader } from '../server/contract/application.ts';
 import { frozenCopy } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';

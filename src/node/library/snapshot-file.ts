@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { finished } from 'node:stream/promises';
 import { read } from '../../core/index.ts';
-import { parsed } from '../../replica/records.ts';
+import { parsed } from '../../core/json.ts';
 import type { Loader } from '../server/contract/application.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import type { Salvaged } from '../server/recovery/salvage.ts';

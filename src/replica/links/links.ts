@@ -12,6 +12,8 @@
  * - A packet counts as lost only if a later probe has arrived, or if the peer is silent for two election timeouts.
  * - Each packet and receipt is reported as a `Delay`, which pauses the timers that wait for this peer (see `Timers.delayed`).
  *
+ * Small messages on an idle link bypass all of this, because a copy of them costs less than a receipt.
+ *
  * A link only delays, drops or repeats whole messages, which every specification allows. Its signals never reach a protocol, so they
  * confirm no entry, read or lease.
  */

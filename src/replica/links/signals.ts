@@ -1,5 +1,6 @@
 /** The data that the two ends of a link exchange besides plain messages, and the limits of a link. links.ts explains their use. */
 import { propertiesOf } from '../../core/assert.ts';
+import { isIndex } from '../../core/json.ts';
 
 /** The limits of a link, in characters. */
 export interface Sizes {
@@ -70,7 +71,6 @@ export interface Delay {
   readonly queuedAt: number;
 }
 
-const isIndex = (x: unknown): boolean => Number.isSafeInteger(x) && Number(x) >= 0;
 const isIndexes = (x: unknown): boolean => Array.isArray(x) && x.every(isIndex);
 const isNumbered = (x: Readonly<Record<string, unknown>>): boolean => isIndex(x.number) && isIndex(x.queuedAt) && isIndex(x.length);
 

@@ -7,6 +7,7 @@
  */
 import { propertiesOf } from '../../core/assert.ts';
 import { read } from '../../core/index.ts';
+import { parsed } from '../../core/json.ts';
 
 const LONG_STRING = 256;
 /** The search for long strings ends after this many values. Later ones stay in the JSON. */
@@ -42,7 +43,7 @@ export function textOf(message: object): string {
 /** The inverse of `textOf`. Returns `undefined` if the text is invalid. */
 export function messageOf(text: string): unknown {
   let at = text.indexOf('\n') + 1;
-  const { rest, strings } = propertiesOf(jsonIn(text.slice(0, at)));
+  const { rest, strings } = propertiesOf(parsed(text.slice(0, at)));
   for (const { path, length } of readPlaces(strings) ?? []) {
     const owner = path.slice(0, -1).reduce(read.peek, rest);
     const key = path.at(-1) ?? '';
@@ -51,14 +52,6 @@ export function messageOf(text: string): unknown {
     at += length;
   }
   return at === text.length ? rest : undefined;
-}
-
-function jsonIn(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Cuts a text into parts. It never splits a surrogate pair, because a transport that uses UTF-8 would damage the halves. */

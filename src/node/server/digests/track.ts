@@ -1,5 +1,6 @@
 import { read } from '../../../core/index.ts';
-import { parsed, type Records } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
+import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 
 /** A digest, and the number of client entries that were applied when it was taken. That position means the same on every server. */

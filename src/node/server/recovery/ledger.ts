@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { read } from '../../../core/index.ts';
-import { parsed, type Records } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
+import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 import { MAX_RUNS, type Memory, type Run, readRuns } from './history.ts';
 

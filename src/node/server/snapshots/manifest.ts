@@ -1,5 +1,5 @@
 import { read } from '../../../core/index.ts';
-import { parsed } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
 
 /**
  * A large snapshot lives in immutable files, called chunks. The protocol holds only a manifest that names them (docs/adr/0038-snapshots-are-files.md).

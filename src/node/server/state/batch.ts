@@ -5,7 +5,7 @@
 
 import type { Entry } from '../../../client/index.ts';
 import { read } from '../../../core/index.ts';
-import { parsed } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
 
 const { index, name } = read;
 

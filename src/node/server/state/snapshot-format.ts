@@ -1,7 +1,7 @@
 import type { Machine, Response, Session } from '../../../client/index.ts';
 import { asGiven } from '../../../core/assert.ts';
 import { read } from '../../../core/index.ts';
-import { parsed } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
 import { type Application, type Loader, UnreadableError } from '../contract/application.ts';
 import { encodeBatch } from './batch.ts';
 

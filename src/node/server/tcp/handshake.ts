@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { read } from '../../../core/index.ts';
-import { parsed } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
 import { withFields } from '../world/fields.ts';
 import { authentication, checksum, FrameError, isSame, proof, type Seal, sessionKey } from './frames.ts';
 

@@ -1,5 +1,5 @@
 import { createSecureContext } from 'node:tls';
-import { parsed } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
 import { decodeWireItems, type WireItem } from '../world/envelope.ts';
 import { FrameError } from './frames.ts';
 import type { Party } from './handshake.ts';

@@ -1,7 +1,7 @@
 import { readRequest } from '../../../client/index.ts';
 import { read } from '../../../core/index.ts';
+import { parsed } from '../../../core/json.ts';
 import { membersOf } from '../../../replica/elections.ts';
-import { parsed } from '../../../replica/records.ts';
 import { type LogFormats, UnreadableError } from '../contract/application.ts';
 import type { FormatStatus, Settings } from '../contract/server.ts';
 import type { Admission } from '../requests/gateway.ts';

@@ -1,5 +1,6 @@
 import type { LoggedRequest, ReadRequest, Reply } from '../../../client/index.ts';
 import { propertiesOf } from '../../../core/assert.ts';
+import { isIndex } from '../../../core/json.ts';
 import { isSignal, type Signal } from '../../../replica/links/signals.ts';
 
 /** The envelopes that servers exchange: protocol messages, and client requests with their replies. */
@@ -103,8 +104,6 @@ export type Envelope = (
 export type WireItem = Envelope | Signal<unknown>;
 
 export type Send = (to: string, envelope: Envelope) => void;
-
-const isIndex = (x: unknown): x is number => Number.isSafeInteger(x) && Number(x) >= 0;
 
 const isPairOrAbsent = (x: unknown): boolean => x === undefined || (Array.isArray(x) && isIndex(x[0]) && isIndex(x[1]));
 

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash, type Hash } from 'node:crypto';
 import { read } from '../../../core/index.ts';
-import { parsed } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
 import { withFields } from '../../server/world/fields.ts';
 import { decodePart, type Part } from '../kv/commands/serialize.ts';
 

@@ -1,5 +1,5 @@
 import { propertiesOf } from '../../../core/assert.ts';
-import { parsed } from '../../../replica/records.ts';
+import { parsed } from '../../../core/json.ts';
 import { NO_INTEGER } from '../parsing/numbers.ts';
 import { keysIn, MAX_ANSWER } from './commands/call.ts';
 import { all, decodePart, type Part } from './commands/serialize.ts';

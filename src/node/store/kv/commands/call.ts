@@ -1,5 +1,5 @@
 import { propertiesOf } from '../../../../core/assert.ts';
-import { parsed } from '../../../../replica/records.ts';
+import { parsed } from '../../../../core/json.ts';
 import { integerOf, NO_INTEGER } from '../../parsing/numbers.ts';
 import { type Keys, Refusal } from './keys.ts';
 
