@@ -297,7 +297,7 @@ export class Loop<T> {
     const { snapshot, apply } = applies ? this.committed() : { snapshot: undefined, apply: [] };
     const reads = this.dueReads();
     const { sendNow, sendAfterWrite } = this.mail.take(this.timing.self, this.current, this.clock.now());
-    const write = this.replica.changes().concat(this.earlierPromise.changes());
+    const write = [...this.replica.changes(), ...this.earlierPromise.changes()];
     return { sendNow, write, sendAfterWrite, snapshot, apply, reads, refusedReads };
   }
 

@@ -1,10 +1,9 @@
 /** Puts a server's envelopes through its `Links`, which all of its groups share. It sits between the server and TCP or the simulated network. */
 import type { Payload } from '../../replica/contract/runnable.ts';
 import { Links, type LinksOptions } from '../../replica/links/links.ts';
-import { isSignal } from '../../replica/links/signals.ts';
 import type { Loop } from '../../replica/loop.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { decodeEnvelopes, type Envelope, NO_GROUP, type WireItem } from './world/envelope.ts';
+import { decodeEnvelopes, type Envelope, hasSignalKind, NO_GROUP, type WireItem } from './world/envelope.ts';
 import type { Cancel, World } from './world/world.ts';
 
 export interface TrafficOptions extends Pick<LinksOptions<Envelope>, 'sizes' | 'election' | 'takesSignals' | 'transmit'> {
@@ -45,7 +44,7 @@ export class Traffic {
   receive(from: string, items: readonly WireItem[]): void {
     const envelopes: Envelope[] = [];
     for (const item of items) {
-      if (isSignal(item)) envelopes.push(...(decodeEnvelopes(this.links.receive(from, item)) ?? []));
+      if (hasSignalKind(item)) for (const envelope of decodeEnvelopes(this.links.receive(from, item)) ?? []) envelopes.push(envelope);
       else envelopes.push(item);
     }
     if (envelopes.some(({ kind, group }) => kind === 'refusal' && group !== NO_GROUP)) this.links.refusedBy(from);

@@ -118,8 +118,8 @@ export class Turns<V, O, R> {
     assert(this.phase === 'scheduled', 'two turns at once');
     this.counts.turns += 1;
     this.isOutdated = false;
-    let changes: Change[] = [];
-    for (const group of this.server.groups) changes = changes.concat(group.turn());
+    const changes: Change[] = [];
+    for (const group of this.server.groups) for (const change of group.turn()) changes.push(change);
     changes.push(...(this.server.versions?.changes() ?? []));
     changes.push(...this.server.rollbacks.changes(changes.length > 0));
     this.flushTrace();

@@ -12,7 +12,7 @@ export class Inbound {
   isReceiving = false;
   /** The ticks since the last packet or probe. */
   private silentTicks = 0;
-  private receipt: Record<'numbers' | 'completing' | 'probes', number[]> | undefined;
+  private receipt: (Receipt & Record<'numbers' | 'completing' | 'probes', number[]>) | undefined;
   /** The parts of each unfinished message, by their index. */
   private readonly unfinished: Map<string, Map<number, string>> = new Map();
 
@@ -23,7 +23,7 @@ export class Inbound {
   /** Returns the messages that are complete now. */
   receive(signal: Packet<unknown> | Probe): readonly unknown[] {
     this.silentTicks = 0;
-    this.receipt ??= { numbers: [], completing: [], probes: [] };
+    this.receipt ??= { kind: 'receipt', numbers: [], completing: [], probes: [] };
     if (signal.kind === 'probe') {
       this.receipt.probes.push(signal.sentAt);
       return [];
@@ -40,7 +40,7 @@ export class Inbound {
     const { receipt } = this;
     this.receipt = undefined;
     this.unconfirmed = 0;
-    return receipt && { kind: 'receipt', ...receipt };
+    return receipt;
   }
 
   tick(): void {

@@ -4,6 +4,8 @@ import { asRecord } from '../../core/assert.ts';
 
 /** A typical length of a number. */
 const SCALAR = 5;
+/** Counting stops here, above the length of any string. With a larger number, V8 would allocate each intermediate result. */
+const MAX_LENGTH = 2 ** 30 - 1;
 
 /** Whether the estimated length exceeds `limit`. The walk stops as soon as it does. */
 export function isLong(x: unknown, limit: number): boolean {
@@ -11,7 +13,7 @@ export function isLong(x: unknown, limit: number): boolean {
 }
 
 export function lengthOf(x: unknown): number {
-  return Number.MAX_SAFE_INTEGER - rest(x, Number.MAX_SAFE_INTEGER);
+  return MAX_LENGTH - rest(x, MAX_LENGTH);
 }
 
 /** Subtracts the length of the data from `left`, and stops once the result is negative. */

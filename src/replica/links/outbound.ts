@@ -85,13 +85,15 @@ export class Outbound<T extends object> {
     const isBusy = isPeerBusy || this.inFlightLength >= Math.min(window, BUSY_PACKETS * packet);
     if (!isBusy && lengths.every((length) => length < small) && lengths.reduce((a, b) => a + b, 0) < packet) return messages;
     const huge: T[] = [];
-    for (const [n, message] of messages.entries()) {
-      const length = lengths[n] ?? 0;
+    let n = 0;
+    for (const message of messages) {
+      const length = lengths[n++] ?? 0;
       const payload = isBusy || length >= small ? this.options.payloadOf(message) : undefined;
       if (length > MAX_TEXT) huge.push(message);
       else if (this.hasRoomFor(length) && !(payload && this.isCopy(payload, now))) this.enqueue(message, length, payload, now);
     }
-    return [...this.fillWindow(now), ...huge];
+    const packets = this.fillWindow(now);
+    return huge.length === 0 ? packets : [...packets, ...huge];
   }
 
   /** Handles a receipt. Returns the time at which its last packet was queued, if it confirms any. */
@@ -198,8 +200,9 @@ export class Outbound<T extends object> {
     if (length <= packet || only === undefined) return [{ kind: 'bundle', number: this.numbers++, queuedAt, length, messages }];
     const whole = textOf(only);
     const parts = partsOf(whole, packet);
-    const common = { kind: 'part', queuedAt, name: `${this.options.originOf(whole)} ${this.numbers}`, count: parts.length } as const;
-    return parts.map((text, index) => ({ ...common, number: this.numbers++, length: text.length, index, text }));
+    const name = `${this.options.originOf(whole)} ${this.numbers}`;
+    const count = parts.length;
+    return parts.map((text, index) => ({ kind: 'part', queuedAt, name, count, number: this.numbers++, length: text.length, index, text }));
   }
 
   private leaveWindow(number: number): Shipment<T> | undefined {

@@ -35,6 +35,8 @@ export class Disputes<V, R> {
   private readonly present: Set<Witness> = new Set();
   /** A witness counts as down after this many heartbeats. A tie is broken after twice as many. */
   private readonly timeout: number;
+  /** Whether any witness has ever differed. Until then, no turn needs to search for opponents. */
+  private hasDiffered = false;
   private support = 0;
   private beats = 0;
   /** The sum of the latest digests' positions at the last round of statements. */
@@ -95,6 +97,7 @@ export class Disputes<V, R> {
     for (const witness of this.witnesses.values()) {
       const found = witness.compare(journal.tracks);
       if (found === undefined) continue;
+      this.hasDiffered = true;
       warn(`${witness.name} computed ${describe(found.kind, found.position)} than this member`);
       for (const other of this.witnesses.values()) this.tell(other, true);
     }
@@ -103,10 +106,14 @@ export class Disputes<V, R> {
   }
 
   private askForFullDigests(): void {
-    const running = [...this.witnesses.values()].filter((one) => this.isUp(one));
-    const doubts = running.flatMap(({ doubt }) => doubt ?? []);
-    this.p.journal.isFull = running.some(({ needsFull, knowsQuick }) => needsFull || !knowsQuick);
-    this.p.journal.doubt = doubts.length === 0 ? undefined : Math.max(...doubts);
+    const { journal } = this.p;
+    journal.isFull = false;
+    journal.doubt = undefined;
+    for (const witness of this.witnesses.values()) {
+      if (!this.isUp(witness)) continue;
+      journal.isFull ||= witness.needsFull || !witness.knowsQuick;
+      if (witness.doubt !== undefined) journal.doubt = Math.max(journal.doubt ?? 0, witness.doubt);
+    }
   }
 
   private voting(): readonly Witness[] {
@@ -115,6 +122,7 @@ export class Disputes<V, R> {
   }
 
   private opponents(): readonly Witness[] {
+    if (!this.hasDiffered) return [];
     return this.voting().filter(({ difference, lostBy }) => difference !== undefined && lostBy === undefined);
   }
 

@@ -94,7 +94,7 @@ export class Journal<V, R> {
   changes(base: number): readonly Change[] {
     if (this.digester.isChangedByLoading?.() === true) this.dropQuick();
     for (const kind of KINDS) this.tracks[kind].dropBefore(base - HISTORY);
-    return KINDS.flatMap((kind) => this.tracks[kind].changes());
+    return [...this.tracks.outcome.changes(), ...this.tracks.state.changes()];
   }
 
   private isDue(position: number): boolean {

@@ -82,7 +82,7 @@ export class Track {
   }
 
   dropBefore(position: number): void {
-    this.touch(this.samples.splice(0, this.countBefore(position)));
+    if ((this.samples[0]?.[0] ?? position) < position) this.touch(this.samples.splice(0, this.countBefore(position)));
   }
 
   /** Returns whether there were any quick digests. */
@@ -97,6 +97,7 @@ export class Track {
 
   /** Returns the changes since the last call. */
   changes(): readonly Change[] {
+    if (this.changedPages.size === 0) return [];
     const pages = [...this.changedPages];
     this.changedPages.clear();
     return pages.map((page) => {

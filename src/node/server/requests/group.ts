@@ -241,7 +241,7 @@ export class Group<V, O, R> {
     for (const { from, client } of this.work.refusedReads) this.refuse(from, client);
     this.post(this.work.sendNow);
     const { write } = this.work;
-    return this.digests === undefined ? write : write.concat(this.digests.changes(write.length > 0, snapshots.base));
+    return this.digests === undefined ? write : [...write, ...this.digests.changes(write.length > 0, snapshots.base)];
   }
 
   /** Sends the messages that waited for the write. */
@@ -329,9 +329,10 @@ export class Group<V, O, R> {
     if (work.apply.length > 0) this.backlog = this.apply(work);
     else if (!this.snapshots.isLoading) this.backlog ??= this.digests?.whenIdle();
     if (this.backlog !== undefined && runSlice(this.backlog, this.p.world)) this.backlog = undefined;
+    if (this.readers.length === 0 && work.reads.length === 0) return;
     const readers = this.readers.concat(work.reads);
     this.readers = this.isBusy ? readers : [];
-    if (!this.isBusy && readers.length > 0) this.answerReads(readers);
+    if (!this.isBusy) this.answerReads(readers);
   }
 
   private *apply({ apply }: Turn<unknown>): Steps {

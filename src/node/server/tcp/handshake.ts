@@ -155,7 +155,7 @@ export class Acceptor {
     if (this.expected !== undefined) this.party.memory?.confront(visitor, this.expected, this.difference === undefined);
     const why = this.difference ?? this.meet(visitor);
     if (why !== undefined) return refuse(why);
-    const welcome = JSON.stringify({ welcome: true, wantsDirectory: this.party.clusterId !== undefined, takesSignals: true });
+    const welcome = JSON.stringify({ welcome: true, wantsDirectory: this.party.clusterId !== undefined, flowControl: true });
     return { type: 'met', text: welcome, session: sessionOf(key, 'acceptor', [hello, this.nonce]), visitor };
   }
 }
@@ -189,7 +189,7 @@ export class Dialer {
         type: 'met',
         session,
         wantsDirectory: peek(said, 'wantsDirectory') === true,
-        takesSignals: peek(said, 'takesSignals') === true,
+        takesSignals: peek(said, 'flowControl') === true,
       };
     }
     this.nonce = Buffer.from(text(peek(said, 'nonce')) ?? '', 'hex');

@@ -1,6 +1,6 @@
 import { createSecureContext } from 'node:tls';
-import { parsed } from '../../../core/json.ts';
 import { decodeWireItems, type WireItem } from '../world/envelope.ts';
+import { frameTextOf, parseFrameText } from './frame-text.ts';
 import { FrameError } from './frames.ts';
 import type { Party } from './handshake.ts';
 import { type Address, Link, TIMES } from './link.ts';
@@ -52,7 +52,7 @@ export class Peers {
     this.listener = new Listener({
       ...options,
       met: (name) => this.links.get(name)?.hurry(),
-      receive: (from, body) => this.take(from, parsed(body.toString())),
+      receive: (from, body) => this.take(from, parseFrameText(body.toString())),
     });
     this.beating = setInterval(() => this.beat(), TIMES.beat);
   }
@@ -119,7 +119,7 @@ export class Peers {
 
   send(to: string, items: readonly WireItem[]): void {
     this.inform(to);
-    if (this.takesSignals(to)) this.links.get(to)?.sendAll(framesOf(items).map((frame) => JSON.stringify(frame)));
+    if (this.takesSignals(to)) this.links.get(to)?.sendAll(framesOf(items).map(frameTextOf));
     else this.senders.get(to)?.send(items);
   }
 

@@ -44,10 +44,11 @@ const AT_ONCE = 2 ** 21;
 export function framesOf(items: readonly WireItem[]): readonly (readonly WireItem[])[] {
   const frames: WireItem[][] = [];
   let start = 0;
-  for (const [n, { kind }] of items.entries()) {
-    if (kind !== 'bundle' && kind !== 'part' && n < items.length - 1) continue;
-    frames.push(items.slice(start, n + 1));
-    start = n + 1;
+  for (let end = 1; end <= items.length; end++) {
+    const kind = items[end - 1]?.kind;
+    if (kind !== 'bundle' && kind !== 'part' && end < items.length) continue;
+    frames.push(items.slice(start, end));
+    start = end;
   }
   return frames;
 }

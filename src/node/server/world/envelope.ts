@@ -162,3 +162,9 @@ export function decodeEnvelopes(x: unknown): readonly Envelope[] | undefined {
 export function decodeWireItems(x: unknown): readonly WireItem[] | undefined {
   return Array.isArray(x) && x.every((item) => isSignal(item) || isEnvelope(item)) ? x : undefined;
 }
+
+/** Like `isSignal`, for an item that is already validated. */
+export function hasSignalKind(item: WireItem): item is Signal<unknown> {
+  const { kind } = item;
+  return kind === 'bundle' || kind === 'part' || kind === 'probe' || kind === 'receipt';
+}

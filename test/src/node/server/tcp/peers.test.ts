@@ -74,7 +74,7 @@ async function pair(ofA: Changes = {}, ofB: Changes = {}): Promise<{ readonly a:
 async function pairWithEarlierRelease(): ReturnType<typeof pair> {
   const { take } = Dialer.prototype;
   const spy = vi.spyOn(Dialer.prototype, 'take').mockImplementation(function (this: Dialer, body) {
-    return take.call(this, Buffer.from(body.toString().replace(',"takesSignals":true', '')));
+    return take.call(this, Buffer.from(body.toString().replace(',"flowControl":true', '')));
   });
   closing.push(() => spy.mockRestore());
   return pair();
