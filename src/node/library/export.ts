@@ -1,5 +1,4 @@
 import { fillDraft, replaceBackup } from '../server/disk/backup-file.ts';
-import { inBackupFolder } from '../server/disk/backup-folders.ts';
 import { StoppedError } from './errors.ts';
 import { type Origin, readOrigin } from './snapshot-file.ts';
 
@@ -21,15 +20,12 @@ export class Export {
     this.capture = capture;
   }
 
-  run(): Promise<void> {
-    return replaceBackup(this.path, async (draft) => {
-      const { early } = this;
-      this.early = undefined;
-      this.isWriting = true;
-      const { origin, lines } = await (early ?? this.capture());
-      await fillDraft(draft, lines);
-      if (early !== undefined) await this.checkNotOvertaken(origin);
-    });
+  async run(): Promise<void> {
+    await replaceBackup(
+      this.path,
+      (draft) => this.write(draft),
+      (early) => this.checkNotOvertaken(early),
+    );
   }
 
   /** Call it before the member refuses reads, so that the stop need not wait for a slow folder. */
@@ -40,10 +36,21 @@ export class Export {
     this.early.catch(() => {});
   }
 
+  /** Returns the origin of the state, if it was read before the draft existed. */
+  private async write(draft: string): Promise<Origin | undefined> {
+    const { early } = this;
+    this.early = undefined;
+    this.isWriting = true;
+    const { origin, lines } = await (early ?? this.capture());
+    await fillDraft(draft, lines);
+    return early === undefined ? undefined : origin;
+  }
+
   /** A backup that began between the early read and the draft's creation could not delete that draft. */
-  private async checkNotOvertaken({ cluster, time }: Origin): Promise<void> {
-    const present = await inBackupFolder(this.path, () => readOrigin(this.path)).catch(() => undefined);
-    if (present?.cluster === cluster && present.time > time)
+  private async checkNotOvertaken(early: Origin | undefined): Promise<void> {
+    if (early === undefined) return;
+    const present = await readOrigin(this.path).catch(() => undefined);
+    if (present?.cluster === early.cluster && present.time > early.time)
       throw new StoppedError(`the member was stopped, and ${this.path} already contains a later state`, false);
   }
 }

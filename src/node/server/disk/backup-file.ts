@@ -32,8 +32,13 @@ export function fillDraft(draft: string, portions: Portions): Promise<void> {
 /**
  * @param write reads the state, and writes it durably. It must open the draft with `r+`, which cannot create a deleted draft again. It is called
  * again whenever a later backup has overtaken it.
+ * @param check may throw to keep the present backup. It is called once no earlier draft can replace that backup any more.
  */
-export async function replaceBackup<T>(path: string, write: (draft: string) => Promise<T>): Promise<T> {
+export async function replaceBackup<T>(
+  path: string,
+  write: (draft: string) => Promise<T>,
+  check?: (result: T) => Promise<void>,
+): Promise<T> {
   const target = resolve(path);
   const folder = dirname(target);
   // The name itself may be too long to be part of another name.
@@ -49,6 +54,7 @@ export async function replaceBackup<T>(path: string, write: (draft: string) => P
       const result = await write(draft);
       await inBackupFolder(target, async () => {
         await removeAll(earlier);
+        await check?.(result);
         await rename(draft, target);
         await withFile(folder, 'r', promisify(fsync));
       });

@@ -119,6 +119,32 @@ it('the slow export of a stopped member does not replace a later state', async (
   expect(await stateIn(file)).toBe(2);
 });
 
+it('the export of a stopped member keeps a later state whose draft is renamed just before it would be deleted', async () => {
+  const [a, file] = [await start('a'), join(scratch, 'share/backup')];
+  await a.submit(1);
+  isAsleep = true;
+  const older = a.exportSnapshot(file);
+  await a.stop();
+  isAsleep = false;
+  const again = await start('a');
+  await again.submit(1);
+  let resumeRename = (): void => {};
+  vi.mocked(fs.promises.rename).mockImplementationOnce(async (from, to) => {
+    wake();
+    await new Promise<void>((resolve) => {
+      resumeRename = resolve;
+    });
+    await fs.promises.rename(from, to);
+  });
+  const newer = again.exportSnapshot(file);
+  vi.mocked(fs.promises.rm).mockImplementationOnce(() => {
+    resumeRename();
+    return newer;
+  });
+  await expect(older).rejects.toMatchObject({ name: 'StoppedError' });
+  expect(await stateIn(file)).toBe(2);
+});
+
 it('a stalled trace log holds back the commands that it lacks, but blocks neither the process nor stop()', async () => {
   const a = await start('a', { trace: join(scratch, 'share/trace'), heartbeat: 30, election: 300 });
   await a.submit(1);
