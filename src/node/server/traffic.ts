@@ -6,17 +6,25 @@ import type { Replica } from '../../replica/replica.ts';
 import { decodeEnvelopes, type Envelope, hasSignalKind, NO_GROUP, type WireItem } from './world/envelope.ts';
 import type { Cancel, World } from './world/world.ts';
 
+interface Group {
+  readonly loop: Pick<Loop<unknown>, 'delayed' | 'view'>;
+  readonly replica: Replica;
+  readonly snapshots: { postpone(): void };
+}
+
 export interface TrafficOptions extends Pick<LinksOptions<Envelope>, 'sizes' | 'election' | 'takesSignals' | 'transmit'> {
   /** Differs at each start of the server. */
   readonly run: string;
   readonly world: Pick<World, 'now' | 'after'>;
-  readonly groups: readonly { readonly loop: Pick<Loop<unknown>, 'delayed'>; readonly replica: Replica }[];
+  readonly groups: readonly Group[];
   deliver(from: string, envelopes: readonly Envelope[]): void;
 }
 
 export class Traffic {
   private readonly options: TrafficOptions;
   private readonly links: Links<Envelope>;
+  /** For each group, the entry whose commit is being timed. */
+  private readonly watched: Map<Group, { readonly index: number; readonly since: number }> = new Map();
   private cancelTick: Cancel | undefined;
   private isClosed = false;
 
@@ -60,6 +68,7 @@ export class Traffic {
   private payloadOf(envelope: Envelope): Payload | undefined {
     switch (envelope.kind) {
       case 'protocol':
+      case 'offer':
         return this.options.groups[envelope.group]?.replica.payloadOf(envelope.m);
       case 'chunk':
         return { name: envelope.name, heldUntil: 'handled' };
@@ -78,11 +87,28 @@ export class Traffic {
     }
   }
 
+  private tick(): void {
+    const { groups, election } = this.options;
+    if (this.links.hasBacklog) for (const { snapshots } of groups) snapshots.postpone();
+    const waits = groups.map((group) => this.measureCommitWait(group));
+    this.links.tick(waits.some((wait) => wait >= election / 2));
+  }
+
+  /** Returns how long the watched entry has been uncommitted. Once it is committed, the log's last entry is watched. */
+  private measureCommitWait(group: Group): number {
+    const { commit, last } = group.loop.view;
+    const now = this.options.world.now();
+    const watched = this.watched.get(group);
+    if (watched !== undefined && commit < watched.index && watched.index <= last) return now - watched.since;
+    this.watched.set(group, { index: last, since: now });
+    return 0;
+  }
+
   private tickLater(): void {
     if (this.cancelTick !== undefined || this.isClosed || !this.links.needsTick) return;
     this.cancelTick = this.options.world.after(this.links.period, () => {
       this.cancelTick = undefined;
-      this.links.tick();
+      this.tick();
       this.tickLater();
     });
   }

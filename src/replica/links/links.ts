@@ -59,6 +59,11 @@ export class Links<T extends object> {
     return false;
   }
 
+  /** See `Outbound.hasBacklog`. */
+  get hasBacklog(): boolean {
+    return [...this.links.values()].some(({ outbound }) => outbound.hasBacklog(this.now));
+  }
+
   send(to: string, messages: readonly T[]): void {
     const link = this.linkTo(to);
     if (this.options.takesSignals(to)) return this.transmit(to, link, link.outbound.send(messages, this.now, link.inbound.isReceiving));
@@ -89,7 +94,8 @@ export class Links<T extends object> {
     this.links.get(peer)?.outbound.forgetArrivals();
   }
 
-  tick(): void {
+  /** @param isCommitSlow whether commands wait for other links, such as those between the leader and its majority */
+  tick(isCommitSlow = false): void {
     for (const [peer, link] of this.links) {
       const { inbound, outbound } = link;
       inbound.tick();
@@ -98,7 +104,7 @@ export class Links<T extends object> {
         link.silentTicks = 0;
         outbound.clear();
       }
-      this.transmit(peer, link, outbound.tick(this.now, inbound.isReceiving));
+      this.transmit(peer, link, outbound.tick(this.now, isCommitSlow || inbound.isReceiving));
     }
   }
 

@@ -75,14 +75,21 @@ export class Outbound<T extends object> {
     return !this.isSending && this.arrived.size === 0;
   }
 
+  /** Whether much data is in flight, and some of it has waited for a whole tick. */
+  hasBacklog(now: number): boolean {
+    if (!this.isBusy) return false;
+    const [oldest] = this.inFlight.values();
+    return oldest !== undefined && now - oldest.shipment.queuedAt >= this.tolerance;
+  }
+
   /**
    * Returns what to transmit now.
    * @param isPeerBusy whether a large message of the peer is arriving. A repeated request may wait behind it, and must not be answered twice.
    */
   send(messages: readonly T[], now: number, isPeerBusy: boolean): readonly (T | Packet<T>)[] {
-    const { small, packet, window } = this.options.sizes;
+    const { small, packet } = this.options.sizes;
     const lengths = messages.map(lengthOf);
-    const isBusy = isPeerBusy || this.inFlightLength >= Math.min(window, BUSY_PACKETS * packet);
+    const isBusy = isPeerBusy || this.isBusy;
     if (!isBusy && lengths.every((length) => length < small) && lengths.reduce((a, b) => a + b, 0) < packet) return messages;
     const huge: T[] = [];
     let n = 0;
@@ -130,10 +137,10 @@ export class Outbound<T extends object> {
     return packets;
   }
 
-  /** Returns a probe if a receipt is overdue. @param isPeerBusy see `send`. The answer to a command may wait behind that message too. */
-  tick(now: number, isPeerBusy: boolean): readonly Probe[] {
+  /** Returns a probe if a receipt is overdue. @param areAnswersLate whether answers to commands wait for something slow, so that they do not count as lost */
+  tick(now: number, areAnswersLate: boolean): readonly Probe[] {
     for (const [name, hold] of this.arrived) {
-      if (isPeerBusy) hold.until = Math.min(Math.max(hold.until, now + this.options.election), hold.limit);
+      if (areAnswersLate) hold.until = Math.min(Math.max(hold.until, now + this.options.election), hold.limit);
       if (hold.until <= now) this.arrived.delete(name);
     }
     const [oldest] = this.inFlight.values();
@@ -153,6 +160,11 @@ export class Outbound<T extends object> {
     this.inFlightLength = 0;
     this.underWay.clear();
     this.arrived.clear();
+  }
+
+  private get isBusy(): boolean {
+    const { packet, window } = this.options.sizes;
+    return this.inFlightLength >= Math.min(window, BUSY_PACKETS * packet);
   }
 
   /** A probe may overtake the packets of the last tick without making them count as lost. */

@@ -18,7 +18,7 @@ const QUIET = 5000;
 const PACE = 8;
 /** The commands of about this many snapshots are kept even if the base includes them, for servers that are slightly behind. */
 const HISTORY = 3;
-/** While another server fetches chunks, this many snapshots are skipped, so that the log after the fetched snapshot is still there. */
+/** While another server fetches chunks or receives entries slowly, this many snapshots are skipped, so that the log that it needs stays. */
 const SKIPPED = 4;
 /** A new base waits for a flush unless the pending values are shorter than this share of a chunk, because every offer of the snapshot carries them. */
 const MAX_TAIL = 1 / 16;
@@ -49,6 +49,10 @@ export class Builder {
   private rebuild: (Omit<Base, 'chunks'> & { readonly writer: ChunkWriter }) | undefined;
   /** How often the files have changed since the last snapshot. */
   private changes = 0;
+  /** The length of the values that were applied since the last snapshot. */
+  private logged = 0;
+  /** Whether a snapshot of the present files was postponed. */
+  private isPostponed = false;
 
   /** @param threshold a snapshot is due when the values applied since the last one are this long */
   constructor(p: WriterParts, live: Live, threshold: number) {
@@ -73,6 +77,7 @@ export class Builder {
 
   add(applied: Applied): void {
     this.pending.push(applied);
+    this.logged += applied.value.length;
     this.lengths.pending += applied.value.length;
     for (const writer of [this.flush, this.rebuild?.writer]) writer?.hurry(PACE * applied.value.length);
   }
@@ -103,7 +108,7 @@ export class Builder {
     const flushed = this.flush?.isDone === true ? this.flush : undefined;
     if (flushed !== undefined) this.finishFlush(flushed, isHeld);
     const isWritten = !isHeld && this.rebuild?.writer.isDone === true;
-    const awaitsFlush = isWritten && flushed === undefined && lengths.pending >= MAX_TAIL * this.p.chunkLength;
+    const awaitsFlush = isWritten && flushed === undefined && this.hasLongTail();
     const isRebuilt = isWritten && !awaitsFlush;
     if (isRebuilt) this.finishRebuild();
     if (this.rebuild === undefined && !isHeld && ((this.base?.count ?? 0) < wanted || this.needsBase())) {
@@ -111,14 +116,24 @@ export class Builder {
       if (!isRebuilt && this.lengths.base <= this.lengths.pending) this.startOver();
       else this.startRebuild();
     }
-    if (this.flush === undefined && (awaitsFlush || this.isDue()))
-      this.flush = new ChunkWriter(this.p, this.pending.map(({ value }) => value).values());
+    if (awaitsFlush || this.isDue()) this.startFlush();
     return isRebuilt;
   }
 
   /** Whether the files have changed enough for a snapshot. */
   isReady(isLent: boolean): boolean {
     return this.base !== undefined && this.changes > (isLent ? SKIPPED : 0);
+  }
+
+  /**
+   * Returns whether a snapshot that is ready must wait. Afterwards it also waits for a flush of the values that have arrived meanwhile.
+   * @param isLogNeeded whether a member is still receiving entries
+   */
+  postpones(isLogNeeded: boolean): boolean {
+    if (isLogNeeded && this.logged < (SKIPPED + 1) * this.threshold) this.isPostponed = true;
+    else if (this.isPostponed && this.hasLongTail()) this.startFlush();
+    else this.isPostponed = false;
+    return this.isPostponed;
   }
 
   /** The snapshot of the live state, which has applied the log up to `index`. */
@@ -133,6 +148,15 @@ export class Builder {
   /** The protocol has taken the snapshot. */
   taken(): void {
     this.changes = 0;
+    this.logged = 0;
+  }
+
+  private hasLongTail(): boolean {
+    return this.lengths.pending >= MAX_TAIL * this.p.chunkLength;
+  }
+
+  private startFlush(): void {
+    this.flush ??= new ChunkWriter(this.p, this.pending.map(({ value }) => value).values());
   }
 
   private isDue(): boolean {
@@ -202,5 +226,6 @@ export class Builder {
     for (let kept = this.lengths.commands; first > 0 && kept < history; first--) kept += commands[first - 1]?.length ?? 0;
     [this.base, this.commands] = [base, commands.slice(first)];
     this.changes += 1;
+    this.isPostponed = false;
   }
 }

@@ -83,6 +83,7 @@ export class Snapshots<V, O, R> {
   /** The manifests in messages that the protocol has not handled yet. */
   private delivered: Manifest[] = [];
   private hasGarbage = false;
+  private postponedUntil = Number.NEGATIVE_INFINITY;
   /** The end of the log at the start, or during the last transfer. The chunks that either left behind are of no use once a later entry is committed. */
   private leftAt: number;
   private readonly isStarted: boolean = false;
@@ -118,6 +119,11 @@ export class Snapshots<V, O, R> {
     // A snapshot needs a new entry, which `tick` provides.
     this.requests.set(done, this.p.machine.commands() + 1);
     return () => void this.requests.delete(done);
+  }
+
+  /** A link has a backlog, so the log is kept for now. Otherwise a slow member would get the same data as entries and as a snapshot. */
+  postpone(): void {
+    this.postponedUntil = this.p.world.now() + this.p.settings.election;
   }
 
   /** Whether another turn would make progress. */
@@ -271,7 +277,9 @@ export class Snapshots<V, O, R> {
       if (isRebuilt) this.owner.touchLog();
       return;
     }
-    const manifest = builder.isReady(isLending) && loop.applied === loop.view.commit ? builder.manifest(loop.applied) : undefined;
+    if (!builder.isReady(isLending)) return;
+    if (builder.postpones(this.requests.size === 0 && this.p.world.now() < this.postponedUntil)) return;
+    const manifest = loop.applied === loop.view.commit ? builder.manifest(loop.applied) : undefined;
     const at = manifest && loop.takeSnapshot(() => encodeManifest(manifest));
     if (manifest === undefined || at === undefined) return;
     builder.taken();

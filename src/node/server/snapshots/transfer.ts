@@ -180,7 +180,9 @@ export class Transfer {
     const short = own && onOwnFiles(own, manifest);
     // The sender keeps older commands only for servers that do not fetch its base.
     const onTheirBase = { ...manifest, commands: manifest.commands.filter(({ to }) => to > manifest.base.count) };
-    const isShorter = short !== undefined && total(missingIn(short), 'bytes') <= total(missingIn(onTheirBase), 'bytes');
+    // A requested chunk arrives with either plan.
+    const unasked = (plan: Manifest): readonly Chunk[] => missingIn(plan).filter(({ name }) => !this.asked.has(name));
+    const isShorter = short !== undefined && total(unasked(short), 'bytes') <= total(unasked(onTheirBase), 'bytes');
     incoming.plan = isShorter ? short : onTheirBase;
     incoming.missing = new Set(missingIn(incoming.plan).map(({ name }) => name));
     for (const [name, state] of this.asked) if (state === 'requested' && !incoming.missing.has(name)) this.asked.delete(name);

@@ -61,6 +61,14 @@ class Servers {
     return machines.now - began;
   }
 
+  /** Makes the link between the leader and one follower a hundred times as fast. */
+  speedUp(follower: string): void {
+    const { network } = this.machines;
+    const ends = [this.roles.leader, follower];
+    const delays = network.delays.bind(network);
+    network.delays = (from, to, length, now) => delays(from, to, ends.includes(from) && ends.includes(to) ? length / 100 : length, now);
+  }
+
   restartAll(): void {
     this.machines.run(200);
     for (const name of this.machines.names) this.machines.crash(name);
@@ -101,6 +109,42 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(Math.max(...Object.values(servers.received))).toBeLessThan(5_500_000);
     expect(servers.received[roles.leader]).toBeLessThan(4_500_000);
     expect(servers.roles).toEqual(roles);
+  });
+
+  it('forwards a command once over a fast link, although it waits for a slow majority', () => {
+    const servers = new Servers(protocol, { names: 'abcde' });
+    const { leader, follower } = servers.roles;
+    servers.speedUp(follower);
+    servers.write(4_000_000, follower);
+    expect(servers.received[leader]).toBeLessThan(4_400_000);
+  });
+
+  it('postpones a snapshot until a lone slow follower has the entries', () => {
+    const servers = new Servers(protocol, { snapshotSize: 2_000_000 });
+    const { leader, follower } = servers.roles;
+    servers.speedUp(follower);
+    for (let n = 0; n < 17; n++) {
+      servers.write(500_000, leader);
+      servers.machines.run(60);
+    }
+    expect(servers.group(leader)?.snapshots.status().index).toBe(0);
+    servers.machines.run(10_000);
+    for (const name of 'abc') expect(servers.group(name)?.machine.value()).toHaveLength(20);
+    expect(Math.max(...Object.values(servers.received))).toBeLessThan(9_000_000);
+    // Every offer carries the manifest, so it must not contain the commands that arrived during the wait.
+    expect(servers.group(leader)?.replica.machineAt()?.machine[0]?.length).toBeLessThan(10_000);
+  });
+
+  it('limits the log although a follower stays slow', () => {
+    const servers = new Servers(protocol, { snapshotSize: 400_000 });
+    const { leader, follower } = servers.roles;
+    servers.speedUp(follower);
+    for (let n = 0; n < 30; n++) {
+      servers.write(200_000, leader);
+      servers.machines.run(60);
+      const { first = 0, last = Infinity } = servers.group(leader)?.loop.view ?? {};
+      expect(last - first).toBeLessThan(20);
+    }
   });
 
   it('elects a leader if all servers restart just after a large command', () => {
