@@ -1,5 +1,5 @@
 import { read } from '../../../core/index.ts';
-import { parsed } from '../../../core/json.ts';
+import { isIndex, parsed } from '../../../core/json.ts';
 import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 
@@ -28,7 +28,7 @@ export const KINDS = ['outcome', 'state'] as const;
 export type Kind = (typeof KINDS)[number];
 
 export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample | undefined => {
-  const [position, digest, reloaded, quick] = read.list(read.index)(x) ?? [];
+  const [position, digest, reloaded, quick] = Array.isArray(x) && x.every(isIndex) ? x : [];
   return position === undefined || digest === undefined ? undefined : sampleOf(position, digest, reloaded, quick === QUICK);
 });
 
