@@ -26,9 +26,8 @@ const LARGEST = 6.7;
 const LOAD = 0.3;
 /** Padding consists of blocks with unique labels, so that the wire shows each copy, whatever message carries it. */
 const BLOCK = 500;
-const LABELS = /<block \d+>/g;
-/** A repeated request can cross its answer on any link, so one command may be sent twice. */
-const STRAY_BLOCKS = (LARGEST * CAPACITY) / BLOCK;
+const LABELS = /<block \d+ of \d+>/g;
+const commandOf = (label: string): string => label.slice(label.lastIndexOf(' '));
 
 /** How often each block was sent to one server. */
 type Received = Map<string, number>;
@@ -39,12 +38,16 @@ interface Trial {
   readonly circumstances: string;
   readonly leaders: string;
   readonly received: Map<string, Received>;
+  /** For each server and group, the higher of its own term and the leader's. */
+  readonly terms: ReadonlyMap<string, readonly number[]>;
+  /** The first server that sent anything in a later term. */
+  challenger?: string;
 }
 
 export class SlowLinks {
   private readonly cluster: Cluster;
   private readonly random: Random;
-  private blocks = 0;
+  private commands = 0;
   private nextLargeAt = 0;
   /** Set while the links are judged. */
   private trial: Trial | undefined;
@@ -57,7 +60,11 @@ export class SlowLinks {
 
   /** Starts a server behind its flow control. */
   start(world: World, start: (world: World) => Node): Node {
-    const node = start({ ...world, send: (to, envelopes) => traffic.send(to, envelopes) });
+    const send: World['send'] = (to, envelopes) => {
+      this.noteChallenger(settings.self);
+      traffic.send(to, envelopes);
+    };
+    const node = start({ ...world, send });
     const { settings, groups } = node.server;
     const traffic: Traffic = new Traffic({
       sizes: SIZES,
@@ -82,7 +89,8 @@ export class SlowLinks {
     const timeouts = LARGEST * this.random.next() ** 2;
     if (this.random.chance(0.7)) this.nextLargeAt = machines.now + (timeouts * settings.election) / LOAD;
     const length = Math.ceil((timeouts * CAPACITY) / BLOCK);
-    return Array.from({ length }, () => `<block ${this.blocks++}>`.padEnd(BLOCK)).join('');
+    this.commands += 1;
+    return Array.from({ length }, (_, n) => `<block ${n} of ${this.commands}>`.padEnd(BLOCK)).join('');
   }
 
   /** Whether all members follow their leaders, and nothing that the faults began is still under way. */
@@ -101,22 +109,28 @@ export class SlowLinks {
     const { machines, groups } = this.cluster;
     const views = groups.flatMap((_, g) => leadersOf(machines, g).slice(0, 1));
     const outsiders = machines.names.filter((name) => !views.every((view) => isMember(view, name)));
-    this.trial = { outsiders, circumstances: this.circumstances(outsiders), leaders: this.leaders(), received: new Map() };
+    const terms = new Map(machines.names.map((name) => [name, this.termsOf(name).map((term, g) => Math.max(term, views[g]?.term ?? 0))]));
+    this.trial = { outsiders, terms, circumstances: this.circumstances(), leaders: this.leaders(), received: new Map() };
   }
 
   /** Judges the time since `beginTrial`, unless its circumstances have changed. @throws Violation */
   endTrial(): void {
     const { trial, cluster } = this;
     this.trial = undefined;
-    if (trial === undefined || trial.circumstances !== this.circumstances(trial.outsiders)) return;
+    if (trial === undefined || trial.circumstances !== this.circumstances()) return;
+    // A server that has missed its removal may begin an election. One that only learns of a member's election excuses nothing.
+    if (trial.challenger !== undefined && trial.outsiders.includes(trial.challenger)) return;
     if (trial.leaders !== this.leaders())
       throw new Violation('liveness', 'LeaderStays', `slow links alone changed the leaders from ${trial.leaders} to ${this.leaders()}`);
     // A member with preferences asks several sources on purpose.
     if (cluster.mix.preference > 0) return;
     for (const [name, received] of trial.received) {
-      const repeated = [...received.values()].filter((copies) => copies > 1);
-      if (repeated.length <= STRAY_BLOCKS && repeated.every((copies) => copies === 2)) continue;
-      const what = `${repeated.length * BLOCK} characters up to ${Math.max(...repeated)} times`;
+      const repeated = [...received].filter(([, copies]) => copies > 1);
+      const commands = new Set(repeated.map(([label]) => commandOf(label)));
+      const mostCopies = Math.max(...received.values());
+      // A repeated request can cross its answer on any link, so one command may be sent twice.
+      if (commands.size <= 1 && mostCopies <= 2) continue;
+      const what = `${repeated.length * BLOCK} characters up to ${mostCopies} times`;
       throw new Violation('liveness', 'SentOnce', `${name} was sent ${what} over links without loss`);
     }
     if (trial.received.size > 0) cluster.findings.count('slow-links-judged');
@@ -132,12 +146,21 @@ export class SlowLinks {
     }
   }
 
-  /** Earlier faults can have late effects: a restart, a change of members, or an election by a server that has missed its removal. */
-  private circumstances(outsiders: readonly string[]): string {
+  private noteChallenger(name: string): void {
+    const { trial } = this;
+    if (trial === undefined || trial.challenger !== undefined) return;
+    if (this.termsOf(name).some((term, g) => term > (trial.terms.get(name)?.[g] ?? 0))) trial.challenger = name;
+  }
+
+  private termsOf(name: string): readonly number[] {
+    return this.cluster.machines.process(name)?.server.groups.map(({ loop }) => loop.view.term) ?? [];
+  }
+
+  /** Earlier faults can have late effects: a restart or a change of members. */
+  private circumstances(): string {
     const { machines, watch, groups } = this.cluster;
     const runs = machines.names.map((name) => machines.process(name)?.server.settings.gateway.client);
-    const terms = outsiders.map((name) => machines.process(name)?.server.groups.map(({ loop }) => loop.view.term));
-    return `${runs} ${terms} ${groups.map((_, g) => watch.configurationsOf(g).length)}`;
+    return `${runs} ${groups.map((_, g) => watch.configurationsOf(g).length)}`;
   }
 
   private leaders(): string {

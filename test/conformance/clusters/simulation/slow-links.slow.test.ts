@@ -5,6 +5,7 @@ import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { Commands } from '../../../../src/node/server/requests/leader.ts';
 import { Traffic } from '../../../../src/node/server/traffic.ts';
 import { Timers } from '../../../../src/replica/elections.ts';
+import { Outbound } from '../../../../src/replica/links/outbound.ts';
 import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
 
@@ -30,7 +31,18 @@ function repeatedQueriesAreAnswered() {
   vi.spyOn(pullRaft, 'withSyncSources').mockImplementation((c) => ({ ...c, sources: { preferred: [], interval: 1_000_000 } }));
 }
 
+/** No data travels three times, because the second copy is queued together with the first. */
+function everythingIsQueuedTwice() {
+  const methods = Outbound.prototype as unknown as { enqueue(...given: unknown[]): void };
+  const { enqueue } = methods;
+  vi.spyOn(methods, 'enqueue').mockImplementation(function (this: unknown, ...given) {
+    enqueue.apply(this, given);
+    enqueue.apply(this, given);
+  });
+}
+
 it.each([
+  ['sends everything twice', 'raft', 'SentOnce', everythingIsQueuedTwice],
   ['repeats its open slots', 'multi-paxos', 'SentOnce', without(multiPaxos, 'payload')],
   ['answers each repeated query', 'pull-raft', 'SentOnce', repeatedQueriesAreAnswered],
   ['asks other members for the entries on their way', 'pull-raft', 'SentOnce', without(Timers.prototype, 'waitsForLink')],

@@ -1,0 +1,66 @@
+/** The verdicts of a trial, on servers that only send what the test says. `a` leads `b`, and `removed` is no member. */
+import { expect, it } from 'vitest';
+import { SlowLinks } from '../../../../conformance/clusters/simulation/slow-links.ts';
+import type { World } from '../../../../src/node/server/world/world.ts';
+
+function serverOf(self: string) {
+  const view = { role: self === 'a' ? 'leader' : 'follower', term: self === 'removed' ? 1 : 2, voters: ['a', 'b'], learners: [] };
+  const group = { loop: { view }, replica: { payloadOf() {} } };
+  return { view, server: { settings: { self, election: 1000, gateway: { client: self } }, groups: [group] } };
+}
+
+function trial() {
+  const nodes = { a: serverOf('a'), b: serverOf('b'), removed: serverOf('removed') };
+  type Name = keyof typeof nodes;
+  const links = new SlowLinks({
+    machines: { now: 0, network: {}, names: Object.keys(nodes), process: (name: Name) => nodes[name] },
+    random: () => ({ next: () => 0.05, chance: () => false }),
+    settings: { election: 1000 },
+    groups: [0],
+    watch: { configurationsOf: () => [] },
+    mix: { preference: 0 },
+    findings: { count() {} },
+    say() {},
+  } as never);
+  const worlds = new Map<string, World>();
+  for (const [name, node] of Object.entries(nodes))
+    links.start({ now: () => 0, after() {}, send() {} } as never, (world) => {
+      worlds.set(name, world);
+      return node as never;
+    });
+  links.beginTrial();
+  function send(from: Name, term: number, m = ''): void {
+    nodes[from].view.term = term;
+    worlds.get(from)?.send('b', [{ kind: 'protocol', group: 0, m }]);
+  }
+  return { links, send };
+}
+
+it.each([
+  [[2, 1], true],
+  [[2, 2], false],
+  [[3], false],
+])('SentOnce for commands with %j copies is %s', (counts, holds) => {
+  const { links, send } = trial();
+  for (const copies of counts) {
+    const command = links.padding();
+    for (let n = 0; n < copies; n++) send('a', 2, command);
+  }
+  if (holds) expect(() => links.endTrial()).not.toThrow();
+  else expect(() => links.endTrial()).toThrow('over links without loss');
+});
+
+it('an election that a removed server begins is not judged', () => {
+  const { links, send } = trial();
+  send('removed', 3);
+  send('a', 4);
+  expect(() => links.endTrial()).not.toThrow();
+});
+
+it('a removed server that only learns of terms does not excuse an election', () => {
+  const { links, send } = trial();
+  send('removed', 2);
+  send('a', 3);
+  send('removed', 3);
+  expect(() => links.endTrial()).toThrow('changed the leaders');
+});
