@@ -40,7 +40,7 @@ interface Trial {
   readonly received: Map<string, Received>;
   /** For each server and group, the higher of its own term and the leader's. */
   readonly terms: ReadonlyMap<string, readonly number[]>;
-  /** The first server that sent anything in a later term. */
+  /** The server that began the first later term. */
   challenger?: string;
 }
 
@@ -149,7 +149,11 @@ export class SlowLinks {
   private noteChallenger(name: string): void {
     const { trial } = this;
     if (trial === undefined || trial.challenger !== undefined) return;
-    if (this.termsOf(name).some((term, g) => term > (trial.terms.get(name)?.[g] ?? 0))) trial.challenger = name;
+    for (const [g, term] of this.termsOf(name).entries()) {
+      if (term <= (trial.terms.get(name)?.[g] ?? 0)) continue;
+      // A removed server may have begun this term before the trial.
+      trial.challenger ??= trial.outsiders.find((outsider) => trial.terms.get(outsider)?.[g] === term) ?? name;
+    }
   }
 
   private termsOf(name: string): readonly number[] {

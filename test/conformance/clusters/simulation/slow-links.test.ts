@@ -57,6 +57,14 @@ it('an election that a removed server begins is not judged', () => {
   expect(() => links.endTrial()).not.toThrow();
 });
 
+it('an election that a removed server began before the trial is not judged', () => {
+  const { links, send } = trial();
+  send('removed', 3);
+  links.beginTrial();
+  send('a', 3);
+  expect(() => links.endTrial()).not.toThrow();
+});
+
 it('a removed server that only learns of terms does not excuse an election', () => {
   const { links, send } = trial();
   send('removed', 2);
