@@ -37,8 +37,10 @@ export interface RaftOptions {
   readonly sharedClock?: boolean | undefined;
   /** The sizes of the clusters. The default is 3, 4 and 5. */
   readonly nodes?: readonly number[] | undefined;
-  /** The number of planned schedules to generate. The long schedules are added in proportion. */
+  /** The number of planned schedules to generate. */
   readonly runs?: number | undefined;
+  /** The number of long schedules for each planned one. The default is from 1/12 to 2, and higher for nodes whose steps are cheap. */
+  readonly longRatio?: number | undefined;
   /** Schedules from earlier reports, which run first. */
   readonly schedules?: readonly string[] | undefined;
   /** The number of seconds after which a step counts as stuck. The default is 10. */
@@ -55,6 +57,7 @@ export interface Kit {
   /** Set if the binding does not say whether its handlers can overlap. */
   readonly warnsOfOverlaps?: boolean;
   readonly sharedClock?: boolean | undefined;
+  readonly longRatio?: number | undefined;
   readonly sizes: readonly number[];
   readonly schedules: readonly Schedule[];
   readonly isChild: boolean;
@@ -96,6 +99,7 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
     },
     warnsOfOverlaps,
     sharedClock: options.sharedClock,
+    longRatio: options.longRatio,
     sizes: options.nodes ?? SIZES,
     schedules: (options.schedules ?? []).map(parseSchedule),
     isChild,
@@ -139,6 +143,7 @@ const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   sharedClock: oneOf(true, false),
   nodes: [`a list of numbers from 2 to ${MAX_NODES}`, (x) => Array.isArray(x) && x.length > 0 && x.every(isSize)],
   runs: ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0],
+  longRatio: ['a number from 0 to 1000', (x) => typeof x === 'number' && x >= 0 && x <= 1000],
   schedules: STRINGS,
   timeout: TIMEOUT,
   commandLine: ['a string', (x) => typeof x === 'string'],

@@ -26,6 +26,8 @@ export interface Setup {
   readonly timeout: number;
   /** Whether an error of the binding after an overlap fails only its step, and not the whole check. */
   readonly excusesOverlaps: boolean;
+  /** Whether a wait becomes one step for each timer that it fires. */
+  readonly splitsWaits?: boolean;
   /** Whether the run ends when this rule is broken. */
   endsAt(rule: RaftRule): boolean;
   onStep(): void;
@@ -172,6 +174,7 @@ export class Cluster {
     // The rules must see the effects of a timer and of a message apart. Only a schedule that was edited or shrunk could mix them.
     const isMixed = type !== 'wait' && (step.after ?? 0) >= this.nextTimer(node);
     if (step.after !== undefined && (isMixed || !this.supports('time'))) return yield* this.take({ ...step, after: undefined });
+    if (this.setup.splitsWaits && (step.after ?? 0) > this.nextTimer(node)) return yield* this.takeInParts(step);
     const plain = this.isOver ? undefined : this.prepare(step);
     if (plain === undefined) return undefined;
     const input = step.hold === undefined ? plain : this.withHold(plain, step);
@@ -234,6 +237,18 @@ export class Cluster {
     const node = this.tracked[positionOf(name)];
     if (node === undefined) throw new Error(`internal: there is no node ${name}`);
     return node;
+  }
+
+  /** @returns the last part, with the messages of all */
+  private *takeInParts(wait: Step): Waiting<Event | undefined> {
+    const count = this.messages.length;
+    let last: Event | undefined;
+    for (let left = wait.after ?? 0; left > 0 && !this.isOver; ) {
+      const after = Math.min(left, this.nextTimer(wait.node));
+      left -= after;
+      last = yield* this.take({ ...wait, after });
+    }
+    return last && { ...last, sent: this.messages.slice(count) };
   }
 
   private messageOf(step: Step): Message | undefined {

@@ -2,7 +2,7 @@
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Harness } from './harness.ts';
-import { isLiveness, isTimed, type RaftRule } from './rules.ts';
+import { isLiveness, isStepRule, isTimed, type RaftRule } from './rules.ts';
 import { hasOverlap, type Schedule, withoutOverlaps } from './schedule.ts';
 import { eventsUpTo, shrink } from './shrink.ts';
 import type { Tally } from './tally.ts';
@@ -64,11 +64,13 @@ export class Findings {
     return !isFound && !this.tally.counts.has(`accepted ${rule}`);
   }
 
-  *record(run: Cluster, kind: 'saved' | 'planned' | 'long'): Waiting<void> {
+  *record(whole: Cluster, kind: 'saved' | 'planned' | 'long'): Waiting<void> {
     const { tally } = this;
     const { kit } = this.harness;
-    tally.add(run, kind === 'long');
-    for (const rule of run.broken.keys()) {
+    tally.add(whole, kind === 'long');
+    for (const rule of whole.broken.keys()) {
+      const run = this.needsCloserLook(whole, rule) ? yield* this.harness.replay(scheduleOf(whole, rule), rule) : whole;
+      if (!run.broken.has(rule) || this.foundOnClock.has(rule)) continue;
       if (kit.accept.includes(rule)) tally.count(`accepted ${rule}`);
       else if (!this.harness.isReported(rule)) tally.count(`unreported ${rule}`);
       else if (this.found.has(rule)) yield* this.improve(run, rule);
@@ -78,6 +80,14 @@ export class Findings {
     }
   }
 
+  /** One wait may fire several timers, whose effects together can look like a wrong step. So a first violation is repeated timer by timer. */
+  private needsCloserLook(run: Cluster, rule: RaftRule): boolean {
+    const isFirst = this.isOpen(rule) && !this.tally.counts.has(`unreported ${rule}`);
+    return (
+      isFirst && isStepRule(rule) && this.harness.isDeterministic && eventsUpTo(run, rule).some(({ step }) => step.after !== undefined)
+    );
+  }
+
   /** Long runs shrink badly, so a later run may give a much shorter report. */
   private *improve(run: Cluster, rule: RaftRule): Waiting<void> {
     const known = eventsUpTo(this.found.get(rule)?.run ?? run, rule).length;
@@ -85,7 +95,7 @@ export class Findings {
     const isPromising = known > READABLE_STEPS && 1.5 * length < (this.fullLengths.get(rule) ?? 0);
     if (!isPromising || this.harness.overlaps === 'excused' || isStuck(run)) return;
     const short = yield* this.shortened(run, rule);
-    if (eventsUpTo(short.run, rule).length < known) this.found.set(rule, short);
+    if (short.isRepeatable && eventsUpTo(short.run, rule).length < known) this.found.set(rule, short);
   }
 
   /** Keeps a violation as a warning, unless it also occurs without the overlaps. Every run is tried, because two bugs may break one rule. */

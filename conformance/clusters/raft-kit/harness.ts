@@ -50,7 +50,7 @@ export class Harness {
     const { kit, features } = this;
     // Only Go's library can stall.
     if (kit.isChild) return features.has('stall') ? 4 : 0.5;
-    return this.nodes.isAsync ? 2 : 12;
+    return this.nodes.isSlow ? 2 : 12;
   }
 
   isReported(rule: RaftRule): boolean {
@@ -63,7 +63,8 @@ export class Harness {
     const endsAt = (rule: RaftRule): boolean => (goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal);
     const faults = this.overlaps === 'none' ? { ...this.kit.faults, overlaps: false } : this.kit.faults;
     const excusesOverlaps = this.overlaps === 'excused';
-    const run = new Cluster({ names: namesOf(size), nodes, features, faults, timeout, excusesOverlaps, endsAt, onStep });
+    const splitsWaits = goal !== undefined && isStepRule(goal);
+    const run = new Cluster({ names: namesOf(size), nodes, features, faults, timeout, excusesOverlaps, splitsWaits, endsAt, onStep });
     yield* run.start();
     if ((this.kit.sharedClock || isOnClock) && !run.supports('time'))
       throw usageError(

@@ -66,8 +66,10 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
   const heartbeats = HEARTBEATS + 2 * Math.max(unseen, ...names.map((name) => cluster.view(name).log.length));
 
   function* round(type: 'timer' | 'submit', node: string): Waiting<void> {
+    // Nodes may send faster than a round delivers. A real network drops messages then, and does not delay them ever longer.
+    if (cluster.messages.length - next > DELIVERIES * names.length) next = cluster.messages.length - 2 * names.length;
     // Waiting helps code that batches its messages, and harms code with very short timeouts. So the last attempts do not wait.
-    const take = random.below(4) > 0 && mayWait && cluster.messages.length - next < DELIVERIES * names.length ? 'takeAndWait' : 'take';
+    const take = random.below(4) > 0 && mayWait ? 'takeAndWait' : 'take';
     yield* cluster[take]({ type, node });
     for (let left = DELIVERIES * names.length; left > 0; left--) {
       const message = cluster.messages[next];

@@ -60,7 +60,7 @@ function looksLikeBug(error: unknown): error is Error {
 export class InProcessNodes<N, M> implements Nodes {
   readonly refusals: Map<Input['type'], string> = new Map();
   readonly suspectRefusals: Map<Input['type'], Error> = new Map();
-  isAsync = false;
+  isSlow: boolean;
   private readonly adapter: RaftAdapter<N, M>;
   private readonly seconds: number;
   private readonly tracker: Tracker = new Tracker();
@@ -77,6 +77,7 @@ export class InProcessNodes<N, M> implements Nodes {
   constructor(adapter: RaftAdapter<N, M>, seconds: number, excusesOverlaps: boolean) {
     this.excusesOverlaps = excusesOverlaps;
     this.adapter = adapter;
+    this.isSlow = adapter.teardown !== undefined;
     this.seconds = seconds;
     this.supports = [...HOOKS.filter((hook) => adapter[hook]), ...(adapter.tick ? [] : ['time' as const])];
   }
@@ -368,7 +369,7 @@ export class InProcessNodes<N, M> implements Nodes {
   /** Lets promises, file operations and timers without delay finish. @throws the error of a promise that nothing handles */
   private *settle(work: Work): Waiting<void> {
     const { tracker, seconds } = this;
-    this.isAsync ||= work.hasTasks;
+    this.isSlow ||= work.hasTasks;
     const isBusy = work.hasTasks || tracker.run(work, () => work.clock?.step());
     if (isBusy && !(yield* tracker.drain(work, seconds, () => false))) throw new Error(`the step did not end within ${seconds} s`);
     yield* tracker.settle(work, seconds);

@@ -94,8 +94,8 @@ export interface Output {
 export interface Nodes {
   /** Describes work that was still running when a step ended. */
   readonly pending: string | undefined;
-  /** Whether a step in this thread has had to wait for promises, which makes it several times slower. */
-  readonly isAsync?: boolean;
+  /** Whether the steps in this thread are probably costly, because the nodes use promises or hold resources such as files. */
+  readonly isSlow?: boolean;
   /** The last error with which a node refused each type of input. */
   readonly refusals?: ReadonlyMap<Input['type'], string>;
   /** For each type of input, the first refusal whose error looks like a bug. */

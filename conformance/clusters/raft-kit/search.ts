@@ -115,7 +115,22 @@ export class Search {
       if (this.found.has('Progress') && !tally.showsCommands) return;
       // Long runs have no overlaps of their own, so a second search would repeat them.
       if (this.harness.overlaps === 'excused') continue;
-      while (longRuns * LONG_DEPTH < (n + 1) * this.harness.pace && !findings.areEnough) yield* this.longRun(longRuns++, leads);
+      if (n === 0) yield* this.coldStarts();
+      const ratio = this.kit.longRatio ?? this.harness.pace / LONG_DEPTH;
+      while (longRuns < (n + 1) * ratio && !findings.areEnough) yield* this.longRun(longRuns++, leads);
+    }
+  }
+
+  /** Nodes that start together are the likeliest to time out together. */
+  private *coldStarts(): Waiting<void> {
+    for (const size of new Set(this.kit.sizes)) {
+      if (this.findings.areEnough) return;
+      yield* this.measure();
+      const run = yield* this.harness.replay({ size, steps: [] });
+      if (!this.hasClock(run) || !this.findings.isOpen('LeaderStays')) return;
+      yield* healOnClock(run, [], true);
+      if (this.budget.audit === 'all') this.confirmSample(run, false);
+      yield* this.findings.record(run, 'long');
     }
   }
 
@@ -134,7 +149,7 @@ export class Search {
     // With hidden logs, a lost entry shows only when the nodes apply another.
     const heals = isSuspect || n % HEAL_EVERY === 0 || run.supports('hiddenLog');
     const down = n % 2 === 0 ? [] : minority(run, random);
-    if (n % HEAL_EVERY === 1 && !isSuspect && this.checksTime(run)) yield* healOnClock(run, down, false);
+    if (n % HEAL_EVERY === 1 && !isSuspect && this.checksRecovery(run)) yield* healOnClock(run, down, false);
     else if (heals && this.findings.isOpen('Progress')) yield* heal(run, down);
 
     if (n % REPEAT_EVERY === 0) yield* this.harness.checkDeterminism(run);
@@ -145,15 +160,14 @@ export class Search {
 
   private *longRun(n: number, leads: Leads): Waiting<void> {
     const { kit, budget } = this;
-    yield* this.measure();
     const random = Random.forRun(~budget.seed, n);
     const run = yield* this.harness.replay({ size: random.pick(kit.sizes) ?? 3, steps: [] });
     yield* new LongRun(run, random).play(LONG_DEPTH * budget.depth);
     leads.learnWarnings(run);
 
     const down = n % 2 === 0 ? [] : minority(run, random);
-    const watches = n % WATCH_EVERY === 0 && this.findings.isOpen('LeaderStays');
-    if (n % HEAL_EVERY !== 1 && this.checksTime(run)) yield* healOnClock(run, down, watches);
+    const watches = n % WATCH_EVERY === 2 && this.findings.isOpen('LeaderStays') && this.hasClock(run);
+    if (watches || (n % HEAL_EVERY !== 1 && this.checksRecovery(run))) yield* healOnClock(run, down, watches);
     else if (this.findings.isOpen('Progress')) yield* heal(run, down);
 
     if (n % JUDGE_EVERY === 1) yield* this.harness.checkDeterminism(run);
@@ -172,16 +186,18 @@ export class Search {
     const run = yield* this.harness.replay({ size: missed.setup.names.length, steps: [] });
     yield* repeat(run, events, true);
     yield* new Adversary(run, random).exploit();
+    if (this.budget.audit === 'all') this.confirmSample(run, false);
     yield* this.findings.record(run, 'long');
   }
 
-  private checksTime(run: Cluster): boolean {
-    const isWanted =
-      this.kit.sharedClock !== false &&
-      this.harness.overlaps !== 'excused' &&
-      this.findings.isOpen('RecoversInTime') &&
-      this.findings.isOpen('Progress');
+  /** Whether the rules about time apply to a run. They add nothing if the cluster is stuck even without a clock. */
+  private hasClock(run: Cluster): boolean {
+    const isWanted = this.kit.sharedClock !== false && this.harness.overlaps !== 'excused' && !this.found.has('Progress');
     return isWanted && run.supports('time') && !hasRemoval(run);
+  }
+
+  private checksRecovery(run: Cluster): boolean {
+    return this.hasClock(run) && this.findings.isOpen('RecoversInTime') && this.findings.isOpen('Progress');
   }
 
   /** Learns the nodes' election timeout, which is the unit of all delays and deadlines. */

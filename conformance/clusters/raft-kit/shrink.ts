@@ -59,7 +59,13 @@ export function* shrink(failed: Cluster, rule: RaftRule, fresh: () => Waiting<Cl
     yield* simplify(edit, start, middle, size);
   }
 
-  if (isLiveness(rule)) yield* attempt(() => true, false);
+  // A cluster that is stuck usually stays so, and a binary search finds the step at which that began.
+  for (let low = 0; isLiveness(rule) && low < eventsUpTo(best, rule).length; ) {
+    const before = best;
+    const middle = low === 0 ? 0 : (low + eventsUpTo(best, rule).length) >> 1;
+    yield* attempt((_, position) => position >= middle, false);
+    if (best === before) low = middle + 1;
+  }
   for (let length = Number.POSITIVE_INFINITY; eventsUpTo(best, rule).length < length; ) {
     length = eventsUpTo(best, rule).length;
     for (const edit of [withoutTimes, withoutHolds, withoutChatter]) yield* simplify(edit, 0, length, Math.ceil(length / FINEST_SPLIT));

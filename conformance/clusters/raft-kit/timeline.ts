@@ -20,7 +20,7 @@ export interface Conditions {
   readonly timeout: number;
   /** The least time between two instants. With more, an instant has more steps. */
   readonly grain: number;
-  /** A node whose last timer did nothing may be polling. It is left alone for up to this long, which only delays its messages. */
+  /** A node whose last timer did nothing may be polling. It is left alone for up to this long, and one wait then fires all its timers. */
   readonly slack: number;
   /** Whether each link keeps the order of its messages. */
   readonly isOrdered: boolean;

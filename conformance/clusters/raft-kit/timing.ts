@@ -8,6 +8,7 @@ import { type Conditions, Timeline } from './timeline.ts';
 /** The election timeout of nodes that have no timers, or that never elect a leader. */
 export const USUAL_TIMEOUT = 300;
 const MIN_TIMEOUT = 10;
+const SAMPLES = 4;
 const HOUR = 3_600_000;
 
 /** A call from before the end of the faults may take this long to fail. */
@@ -16,6 +17,7 @@ const AFTERMATH = 15_000;
 const RECOVERY_TIMEOUTS = 60;
 /** A leader must last for this many election timeouts. */
 const STABLE_TIMEOUTS = 30;
+const MIN_STABLE_TIME = 5000;
 /** This many leaders in a row must fail to last, because one late election may be an effect of the faults. */
 const LOST_LEADERS = 3;
 /** Code that polls or chatters may need more steps than this to reach a deadline. The result is then undecided. */
@@ -43,13 +45,24 @@ export function* measureTimeout(cluster: Cluster): Waiting<number> {
   }
 
   const firstElection = yield* timeUntil(() => cluster.leaders().length > 0);
-  // The first timeout is often special, so every follower must have heard from the leader.
-  const enough = cluster.messages.length + 6 * cluster.setup.names.length;
-  yield* timeUntil(() => cluster.messages.length >= enough && cluster.leaders().length > 0);
-  for (const leader of cluster.leaders()) timeline.setDown(leader, true);
-  const term = newestTerm(cluster);
-  const timeout = yield* timeUntil(() => newestTerm(cluster) > term);
-  return Math.max(MIN_TIMEOUT, timeout ?? firstElection ?? USUAL_TIMEOUT);
+  let longest = 0;
+  // If heartbeats fail to reset a timer, one sample may be only the last milliseconds of a timeout.
+  for (let sample = 0; sample < SAMPLES; sample++) {
+    // The first timeout is often special, so every follower must have heard from the leader.
+    const enough = cluster.messages.length + (6 + sample) * cluster.setup.names.length;
+    yield* timeUntil(() => cluster.messages.length >= enough && hasLeader(cluster));
+    const leaders = cluster.leaders();
+    const term = newestTerm(cluster);
+    for (const leader of leaders) timeline.setDown(leader, true);
+    longest = Math.max(longest, (yield* timeUntil(() => newestTerm(cluster) > term)) ?? 0);
+    for (const leader of leaders) timeline.setDown(leader, false);
+  }
+  return Math.max(MIN_TIMEOUT, longest || (firstElection ?? USUAL_TIMEOUT));
+}
+
+/** Whether the newest term has a leader. */
+function hasLeader(cluster: Cluster): boolean {
+  return cluster.leaders().some((name) => cluster.view(name).term === newestTerm(cluster));
 }
 
 function newestTerm(cluster: Cluster): number {
@@ -117,12 +130,11 @@ class HealthyRun {
   /** Waits for a leader, and then until it has led for long enough or has lost its term. */
   private *leaderLasts(): Waiting<boolean> {
     const { cluster, timeline } = this;
-    const span = STABLE_TIMEOUTS * this.timeout;
-    const isLed = (): boolean => cluster.leaders().some((name) => cluster.view(name).term === newestTerm(cluster));
-    for (const end = timeline.now + span; !isLed() && timeline.now < end && !this.mustStop(); ) yield* timeline.advance(end);
+    const span = Math.max(MIN_STABLE_TIME, STABLE_TIMEOUTS * this.timeout);
+    for (const end = timeline.now + span; !hasLeader(cluster) && timeline.now < end && !this.mustStop(); ) yield* timeline.advance(end);
 
     const term = newestTerm(cluster);
-    for (const end = timeline.now + span; isLed() && newestTerm(cluster) === term && !this.mustStop(); ) {
+    for (const end = timeline.now + span; hasLeader(cluster) && newestTerm(cluster) === term && !this.mustStop(); ) {
       if (timeline.now >= end) return true;
       // The cluster is idle at first, because commands can hide missing heartbeats.
       if (timeline.now > end - span / 3) yield* this.submit();

@@ -59,7 +59,7 @@ export async function runKit(
   const stopped = await finished(run())
     .then(() => undefined, limitOf)
     .finally(() => finished(nodes.close()));
-  const gap = stopped ?? gapOf(search, nodes, task);
+  const gap = stopped ?? gapOf(search, nodes, task) ?? timingGapOf(search, kit);
   // A cluster that shows no command cannot show progress, and the likely cause is the binding.
   const showsProgress = search.tally.showsCommands || search.harness.features.has('hiddenLog') || !search.tally.counts.has('submit');
   const shown = [...search.found].filter(([rule]) => !isLiveness(rule) || showsProgress);
@@ -133,6 +133,12 @@ function gapOf(
   }
   if (showsCommands || features.has('hiddenLog') || !counts.has('submit')) return 'no command was ever committed';
   return `no log showed a submitted command${cause('Submit')}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
+}
+
+/** A binding that asks for the rules about time must not pass if they were never decided. */
+function timingGapOf({ tally: { counts } }: RaftSearch, { sharedClock, accept }: Kit): string | undefined {
+  const isUndecided = counts.has('schedules with undecided timing') && !counts.has('held LeaderStays') && !accept.includes('LeaderStays');
+  return sharedClock && isUndecided ? 'the nodes send or poll so often that LeaderStays could not be judged' : undefined;
 }
 
 function limitsOf(

@@ -26,6 +26,11 @@ describe('the rules about time', () => {
     expect((await reportOf(withSchedule(bindingOf(edits), 'nodes 3; heal on one clock'))).rules).toEqual([rule]);
   });
 
+  it.each([310, 400, 470, 2000])('notice ignored heartbeats with timeouts from %i ms', async (least) => {
+    const edits = { ...IGNORES_HEARTBEATS, ', 50)': ', 100)', '150 + 150 *': `${least} + 100 *` };
+    expect((await reportOf(bindingOf(edits, { runs: 1, longRatio: 0, nodes: [3], sharedClock: true }))).rules).toEqual(['LeaderStays']);
+  });
+
   it('are counted in the verdict', async () => {
     const { claim } = await expectLockstep(bindingOf({}), { schedule: 'nodes 3; heal on one clock' });
     expect(claim).toContain('RecoversInTime held in 1 schedule, and LeaderStays in 1.');
@@ -41,6 +46,15 @@ it('a follower that drops acknowledged entries for a late snapshot loses a commi
   const without = Object.fromEntries(['query', 'transfer', 'reconfigure', 'acknowledges'].map((hook) => [hook, undefined]));
   const { findings } = await reportOf(fullBinding(edits, { ...without, nodes: [3], runs: 150 }));
   expect(findings.find(({ rule }) => rule === 'LeaderCompleteness')?.schedule.split(';').length).toBeLessThan(40);
+});
+
+it('a wait that fires several timers is not taken for one wrong step', async () => {
+  const queued: Options['deliver'] = (node, message, from) =>
+    setTimeout(() => node.receive(from, message), message.type === 'RequestVote' ? 6 : 3);
+  const elects = 'nodes 3; timer n1; deliver n1>n2 1; deliver n1>n3 1; wait n2; wait n3; deliver n2>n1 1; wait n1';
+  const schedule = `${elects}; submit n1; timer n3; deliver n1>n2 3; deliver n3>n2 1; wait n2 for 8`;
+  const { rules, limits } = await reportOf(withSchedule(bindingOf({}, { deliver: queued, level: 'steps' }), schedule));
+  expect([rules, limits]).toEqual([[], []]);
 });
 
 it('a message that cannot be copied is an error of the binding, even if the node catches it', async () => {
