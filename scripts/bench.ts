@@ -1,7 +1,7 @@
 /**
  * Times the model checker against TLC, as whole processes. docs/benchmarks.md lists the options and the method, and `--write` writes its tables.
  * With `--adapters`, it measures `conform` with a child process instead. With `--conform-beside`, it times `conform` against another clone.
- * With `--fast-check`, it times Lockstep against fast-check's model tests.
+ * With `--fast-check`, it times Lockstep against fast-check's model tests. With `--kit-beside`, it times the Raft kit against another clone.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,6 +14,7 @@ import { ENGINES, engineOf, PEER, type Places, tlcVersion } from './bench/engine
 import { fastCheckFigures } from './bench/fast-check.ts';
 import { GROUPS, idle, type Task, tasks } from './bench/models.ts';
 import { commitText, machineText } from './bench/process.ts';
+import { kitFigures } from './bench/raft-kit.ts';
 import { measure, readMeasured } from './bench/runs.ts';
 import { figuresText, replaceFigures } from './bench/tables.ts';
 
@@ -64,6 +65,7 @@ async function main(scratch: string): Promise<void> {
       adapters: { type: 'boolean', default: false },
       'fast-check': { type: 'boolean', default: false },
       'conform-beside': { type: 'string' },
+      'kit-beside': { type: 'string' },
       every: { type: 'string', default: '1' },
       'no-runs': { type: 'boolean', default: false },
       write: { type: 'boolean', default: false },
@@ -77,6 +79,10 @@ async function main(scratch: string): Promise<void> {
   if (values['fast-check']) {
     const text = await fastCheckFigures(root, scratch, rounds, machine(` (${commitText()})`));
     return publish(text, values.write, 'bench -- --fast-check');
+  }
+  if (values['kit-beside'] !== undefined) {
+    const text = await kitFigures(root, resolve(values['kit-beside']), scratch, rounds, machine(` (${commitText()})`));
+    return publish(text, values.write, 'bench -- --kit-beside CLONE');
   }
   if (values['conform-beside'] !== undefined) {
     if (values.write) throw new Error('--write cannot be used with --conform-beside, because the page describes one build');

@@ -190,27 +190,17 @@ export class Cluster {
     }
   }
 
-  /** Takes the steps of one instant, in a single round trip if that is possible. */
+  /** Like `take` for each step, in as few round trips to an adapter as possible. */
   *takeAll(steps: readonly Step[]): Waiting<readonly Event[]> {
-    const { nodes, excusesOverlaps } = this.setup;
     const first = this.events.length;
-    if (nodes.stepAll === undefined || this.isOver || excusesOverlaps || steps.length < 2 || !steps.every(isIndependent)) {
-      for (const step of steps) yield* this.take(step);
-      return this.events.slice(first);
-    }
-    const batch = [];
+    const mayBatch = this.setup.nodes.stepAll !== undefined && !this.setup.excusesOverlaps && !this.setup.splitsWaits;
+    const batch: Step[] = [];
     for (const step of steps) {
-      const input = this.prepare(step);
-      if (input !== undefined) batch.push({ step, name: step.node, input });
+      if (batch.length > 0 && !this.canJoin(step, batch)) yield* this.takeBatch(batch.splice(0));
+      if (mayBatch && this.canJoin(step, batch)) batch.push(step);
+      else yield* this.take(step);
     }
-    const outputs = yield* nodes.stepAll(batch);
-    for (const [at, { step, input }] of batch.entries()) {
-      const output = outputs[at];
-      if (output === undefined || this.isOver) break;
-      this.setup.onStep();
-      this.node(step.node).isOverlapping = false;
-      this.conclude(step, input, output, false);
-    }
+    if (batch.length > 0) yield* this.takeBatch(batch);
     return this.events.slice(first);
   }
 
@@ -237,6 +227,34 @@ export class Cluster {
     const node = this.tracked[positionOf(name)];
     if (node === undefined) throw new Error(`internal: there is no node ${name}`);
     return node;
+  }
+
+  /** Whether a step's input can be made before the steps of the batch have run. */
+  private canJoin(step: Step, batch: readonly Step[]): boolean {
+    const { type, node, hold, after } = step;
+    if (hold !== undefined || (after !== undefined && !this.supports('time'))) return false;
+    if (type === 'wait') return after !== undefined;
+    if (type === 'timer') return this.supports('clock');
+    if (this.messageOf(step) === undefined) return type === 'compact';
+    return after === undefined || (after < this.nextTimer(node) && batch.every((earlier) => earlier.node !== node));
+  }
+
+  private *takeBatch(steps: readonly Step[]): Waiting<void> {
+    const { nodes } = this.setup;
+    if (this.isOver || nodes.stepAll === undefined) return;
+    const batch = [];
+    for (const step of steps) {
+      const input = this.prepare(step);
+      if (input !== undefined) batch.push({ step, name: step.node, input });
+    }
+    const outputs = yield* nodes.stepAll(batch);
+    for (const [at, { step, input }] of batch.entries()) {
+      const output = outputs[at];
+      if (output === undefined || this.isOver) return;
+      this.setup.onStep();
+      this.node(step.node).isOverlapping = false;
+      this.conclude(step, input, output, false);
+    }
   }
 
   /** @returns the last part, with the messages of all */
@@ -365,7 +383,8 @@ export class Cluster {
     const { names, features } = this.setup;
     const { status, sent = NONE } = output;
     const node = this.node(name);
-    if (status.supports !== node.supports) for (const feature of status.supports) features.add(feature);
+    if (status.supports !== node.supports)
+      for (const feature of [...status.supports, ...(status.extensions ?? NONE)]) features.add(feature);
     if (status.pauses > 0) features.add('pause');
     node.supports = status.supports;
     node.paused = status.paused;
@@ -453,11 +472,6 @@ export class Cluster {
     if (verdict === 'violation') this.breaks('ReadsAreLinearizable');
     this.hasUncheckedReads ||= verdict === 'incomplete';
   }
-}
-
-/** Whether the step's input can be made before the steps ahead of it have run. */
-function isIndependent({ type, hold, after }: Step): boolean {
-  return hold === undefined && (type === 'deliver' || (type === 'wait' && after !== undefined));
 }
 
 function isLeftUnfinished({ overlaps, pause, stall }: Input, { status: { pauses, stalls = 0, paused } }: Output): boolean {

@@ -152,7 +152,7 @@ export class FaultInjector extends Dice {
   /** Delivers the messages of earlier terms to one node. */
   *flood(node: string): Waiting<void> {
     const old = this.inbox(node).filter(({ sender }) => sender.term < this.cluster.view(node).term);
-    for (const message of old.slice(-EXCHANGE)) yield* this.cluster.take(message);
+    yield* this.cluster.takeAll(old.slice(-EXCHANGE));
   }
 
   /** A client or an operator asks something of a node. Nothing happens if the binding lacks that hook. */

@@ -70,7 +70,7 @@ export class Harness {
       throw usageError(
         'The shared clock needs nodes with their own timers: JavaScript without `tick`, or the current library for Go or Python',
       );
-    for (const step of steps) yield* run.take(step);
+    yield* run.takeAll(steps);
     if (down !== undefined) yield* isOnClock ? healOnClock(run, down, true) : heal(run, down);
     return run;
   }

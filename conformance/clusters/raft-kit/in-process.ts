@@ -6,7 +6,7 @@ import { isAnyError, isAnyPromise, messageOf } from '../../support/index.ts';
 import type { RaftAdapter, RaftWorld } from './adapter.ts';
 import { copyOf, variablesOf } from './copy.ts';
 import { diskOf } from './disk.ts';
-import { type Answer, answerOf, type Feature, HOOKS, type Input, type Nodes, type Output } from './nodes.ts';
+import { type Answer, answerOf, HOOKS, type Input, type Nodes, type Output, type Status } from './nodes.ts';
 
 interface Envelope {
   readonly body: unknown;
@@ -65,7 +65,8 @@ export class InProcessNodes<N, M> implements Nodes {
   private readonly seconds: number;
   private readonly tracker: Tracker = new Tracker();
   private readonly lives: Map<string, Life<N>> = new Map();
-  private supports: readonly Feature[];
+  private supports: Status['supports'];
+  private readonly extensions: Status['extensions'];
   private readonly excusesOverlaps: boolean;
   /** The nodes whose teardown may fail, because an overlap that they did not expect may have left work unfinished. */
   private readonly excused: WeakSet<Life<N>> = new WeakSet();
@@ -79,7 +80,8 @@ export class InProcessNodes<N, M> implements Nodes {
     this.adapter = adapter;
     this.isSlow = adapter.teardown !== undefined;
     this.seconds = seconds;
-    this.supports = [...HOOKS.filter((hook) => adapter[hook]), ...(adapter.tick ? [] : ['time' as const])];
+    this.supports = HOOKS.filter((hook) => adapter[hook]);
+    this.extensions = adapter.tick ? [] : ['time'];
   }
 
   get refusal(): string | undefined {
@@ -318,7 +320,8 @@ export class InProcessNodes<N, M> implements Nodes {
     this.throwTransportError();
 
     const next = Math.max(1, nextTimer(life.clock));
-    const status = { supports: this.supports, answers: emptied(answers), pauses, paused: paused.length, due: next <= WAIT_MS, next };
+    const { supports, extensions } = this;
+    const status = { supports, extensions, answers: emptied(answers), pauses, paused: paused.length, due: next <= WAIT_MS, next };
     return { variables, status, sent: emptied(outbox) };
   }
 

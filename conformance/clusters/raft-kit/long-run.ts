@@ -87,7 +87,7 @@ export class LongRun extends Dice implements Conditions {
     this.cluster = cluster;
     this.names = names;
     this.timeout = timeout;
-    this.grain = Math.ceil(timeout / this.pick([10, 20, 50]));
+    this.grain = Math.ceil(timeout / this.pick([7, 12, 25]));
     this.slack = Math.ceil(timeout / 3);
     this.isOrdered = faults.isOrdered;
     this.links = names.map(() => names.map(() => FAST));

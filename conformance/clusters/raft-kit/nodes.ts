@@ -37,27 +37,20 @@ export type Input = Timing &
 
 export const HOOKS = ['acknowledges', 'query', 'transfer', 'compact', 'reconfigure'] as const;
 
-/**
- * With `clock`, a single `Tick` lasts until the node does something. With `time`, the node takes `after` and reports `next`.
- * With `hiddenLog`, it shows only its term, its role and its applied commands. With `guessedLog` too, it adds a guess at its log,
- * which steers the search but is never judged.
- */
-const FEATURES = [
-  'acknowledges',
-  'query',
-  'transfer',
-  'compact',
-  'reconfigure',
-  'pause',
-  'stall',
-  'overlap',
-  'clock',
-  'time',
-  'hiddenLog',
-  'guessedLog',
-] as const;
+/** With `clock`, a single `Tick` lasts until the node does something. */
+type BasicFeature = (typeof HOOKS)[number] | 'pause' | 'overlap' | 'clock';
 
-export type Feature = (typeof FEATURES)[number];
+const BASIC_FEATURES: readonly BasicFeature[] = [...HOOKS, 'pause', 'overlap', 'clock'];
+
+/**
+ * With `time`, the node takes `after` and reports `next`. With `hiddenLog`, it shows only its term, its role and its applied commands.
+ * With `guessedLog` too, it adds a guess at its log, which steers the search but is never judged.
+ */
+export type Extension = 'stall' | 'time' | 'hiddenLog' | 'guessedLog';
+
+const EXTENSIONS: readonly Extension[] = ['stall', 'time', 'hiddenLog', 'guessedLog'];
+
+export type Feature = BasicFeature | Extension;
 
 /** Acknowledges a command, or answers a read with the last applied command. Otherwise `value` is empty. */
 export interface Answer {
@@ -67,7 +60,9 @@ export interface Answer {
 
 /** What the adapter knows about a node after a step. */
 export interface Status {
-  readonly supports: readonly Feature[];
+  readonly supports: readonly BasicFeature[];
+  /** These are apart, because programs written for release 0.3.0 do not expect them in `supports`. */
+  readonly extensions?: readonly Extension[] | undefined;
   readonly answers: readonly Answer[];
   /** The number of pauses that the step has reached. */
   readonly pauses: number;
@@ -162,8 +157,10 @@ export function statusOf(json: Json): Status {
     : wrong('kit', 'an object', json);
   for (const name of Object.keys(rest))
     wrong('each field of kit', 'one of supports, answers, pauses, paused, due, next, stalls, misapplied', name);
+  const features = namesAmong('kit.supports', supports, [...BASIC_FEATURES, ...EXTENSIONS]);
   return {
-    supports: namesAmong('kit.supports', supports, FEATURES),
+    supports: BASIC_FEATURES.filter((feature) => features.includes(feature)),
+    extensions: EXTENSIONS.filter((feature) => features.includes(feature)),
     answers: list('kit.answers', answers ?? null).map((one) =>
       isFields(one) ? answerOf(String(one.id), one.value) : wrong('an answer', 'an object with an id', one),
     ),

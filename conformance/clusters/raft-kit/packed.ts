@@ -6,7 +6,7 @@
 import { TlaError } from '../../checker/index.ts';
 import { type Failure, type Fields, isList, type Json, typedAs, type Waiting } from '../../runner/index.ts';
 import { type ChildDriver, transportError, wrapIntegers } from '../../runner/index-node.ts';
-import { answerOf, type Feature, type Input, type Output, type Status, statusOf } from './nodes.ts';
+import { answerOf, type Input, type Output, type Status, statusOf } from './nodes.ts';
 
 /** Projects keep their copy of the library, so a new version must be added beside this one. */
 const VERSION = 1;
@@ -59,7 +59,7 @@ export class PackedProtocol {
   private readonly driver: ChildDriver;
   private readonly stallsHandlers: boolean;
   private readonly states: Map<string, Fields> = new Map();
-  private supports: readonly Feature[] = [];
+  private features: Pick<Status, 'supports' | 'extensions'> = { supports: [] };
   /** The answered requests of this cluster. */
   private history: string[] = [];
 
@@ -115,9 +115,10 @@ export class PackedProtocol {
     const head: Head = text === '{"lockstep":1}' ? EMPTY_HEAD : JSON.parse(text);
     if (head.bindingError !== undefined) throw transportError(head.bindingError);
     if (head.error !== undefined) return { error: head.error };
-    if (head.supports !== undefined) this.supports = statusOf({ supports: head.supports }).supports;
+    if (head.supports !== undefined) this.features = statusOf({ supports: head.supports });
     const status: Status = {
-      supports: this.supports,
+      supports: this.features.supports,
+      extensions: this.features.extensions,
       answers: head.answers?.map(({ id, value }) => answerOf(id, value)) ?? [],
       misapplied: head.misapplied,
       pauses: fields.nextNumber(),

@@ -24,10 +24,16 @@ const LOST_LEADERS = 3;
 const MAX_STEPS = 60_000;
 const MAX_MEASURING_STEPS = 20_000;
 
-/** A network on which messages take at most 5 ms, and about a hundredth of the election timeout. */
+/** A network on which messages take about a hundredth of the election timeout, and under 10 ms. */
 function healthy(timeout: number, random: Random): Conditions {
   const longest = Math.min(5, Math.ceil(timeout / 100));
-  return { timeout, grain: 1, slack: Math.min(20, Math.floor(timeout / 20)), isOrdered: true, delayOf: () => 1 + random.below(longest) };
+  return {
+    timeout,
+    grain: longest,
+    slack: Math.min(20, Math.floor(timeout / 20)),
+    isOrdered: true,
+    delayOf: () => 1 + random.below(longest),
+  };
 }
 
 /** Lets a new cluster elect a leader, stops that leader, and returns the milliseconds until another node starts a term. */

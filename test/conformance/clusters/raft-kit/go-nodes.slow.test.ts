@@ -120,8 +120,8 @@ it('overlapping handlers both start before the goroutines of the first, and a cr
 
 it('the optional functions get their arguments', async () => {
   const probe = await new Probe().create();
-  const { supports, answers } = (await probe.step({ type: 'Query', id: 'r1' })).status;
-  expect([...supports].sort()).toEqual(['clock', 'compact', 'overlap', 'query', 'reconfigure', 'stall', 'time', 'transfer']);
+  const { supports, extensions = [], answers } = (await probe.step({ type: 'Query', id: 'r1' })).status;
+  expect([...supports, ...extensions].sort()).toEqual(['clock', 'compact', 'overlap', 'query', 'reconfigure', 'stall', 'time', 'transfer']);
   expect(answers).toEqual([{ id: 'r1', value: 'c1' }]);
   const change: Input = { type: 'Reconfigure', change: 'add', member: 'n2', members: NAMES };
   expect(await probe.told({ type: 'Transfer', to: 'n2' }, { type: 'Compact' }, change)).toEqual(['n2', 'compact', '{add n2 [n1 n2]}']);
