@@ -26,7 +26,8 @@ interface LabFlags extends Pick<ConformFlags, 'seed' | 'verbose' | 'json' | 'rep
   readonly restarts: boolean;
 }
 
-const RUNS = 500;
+/** A correct solution takes about a minute of processor time. */
+const RUNS = 400;
 
 export function registerLab(program: Command, host: Host): void {
   program

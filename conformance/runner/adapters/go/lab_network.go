@@ -102,7 +102,8 @@ func (network *labNetwork) copy(value, pointer reflect.Value) {
 		err = decoder.DecodeValue(pointer)
 	}
 	if err != nil {
-		panic(fmt.Sprintf("a call cannot carry %s: %v", value.Type(), err))
+		// This is a bug of the solution and not of the adapter, because labrpc fails on the same value.
+		panic(fmt.Sprintf("gob cannot carry %s: %v", value.Type(), err))
 	}
 	network.encoder, network.decoder = encoder, decoder
 }
