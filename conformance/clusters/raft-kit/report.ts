@@ -60,7 +60,7 @@ export function findingText(
     `     The faults end${run.down.length === 0 ? '' : `, with ${run.down.join(' and ')} down`}. Messages still in flight are lost, and later ones arrive in order.`,
     ...lines.slice(events.length),
     `     ${explanation ?? `There is no progress after ${counted(healing.length, 'such step')}.`}`,
-    ...(run.messages.length === 0
+    ...(run.messages.length === 0 && commandLine === undefined
       ? ['     No node sent a message. Check that the binding starts the node, drives its timers, and passes on what it sends.']
       : []),
   ];

@@ -59,7 +59,7 @@ function writeAdapter(lab: Lab, raft: string): void {
   mkdirSync(library, { recursive: true });
   for (const [name, text] of sourcesIn(join(packageRoot(), 'conformance/runner/adapters/go'))) writeFileSync(join(library, name), text);
   writeFileSync(join(raft, `${ADAPTER}.go`), glueText(lab));
-  writeFileSync(join(raft, ADAPTER, 'main.go'), mainText(lab));
+  writeFileSync(join(raft, ADAPTER, 'main.go'), mainText(lab, join(raft, ADAPTER)));
 }
 
 /** The declarations make the compiler report a method with another signature, which would otherwise look like a bug of the Raft. */
@@ -83,8 +83,11 @@ func _() {
 `;
 }
 
-function mainText({ service, prints = '', layout }: Lab): string {
-  const settings = Object.entries(GO_SETTINGS).map(([name, value]) => `os.Setenv("${name}", "${value}")`);
+function mainText({ service, prints = '', layout }: Lab, folder: string): string {
+  // The adapter starts `go run`, which leaves its temporary files behind when the kit ends it.
+  const settings = Object.entries({ ...GO_SETTINGS, GOTMPDIR: folder }).map(
+    ([name, value]) => `os.Setenv("${name}", ${JSON.stringify(value)})`,
+  );
   return `package main
 
 import (
