@@ -114,6 +114,11 @@ commandTest(['crosscheck'], 'a result that differs from the expected verdict fai
   expect(lockstep('crosscheck Clock.tla --config Early.cfg --engines embedded', 20)).toContain('embedded says safety');
 });
 
+// A real run needs Go, so it is among the slow tests.
+commandTest(['lab'], 'a folder without a solution is refused', () => {
+  expect(lockstep('lab --json', 1)).toContain('There is no solution of the Raft lab');
+});
+
 commandTest(['pcal'], 'the translation is written into the module', () => {
   folder.write({
     'Add.tla':
