@@ -172,7 +172,7 @@ describe('a refusal', () => {
 
   it('by another hook follows the same rule', async () => {
     const query: ReturnType<typeof fullAdapter>['query'] = (node) => node.query().catch(() => Promise.reject(new TypeError('no route')));
-    const report = await reportOf(fullBinding({}, { ...SMALL, query }));
+    const report = await reportOf(fullBinding({}, { ...SMALL, query, sharedClock: false }));
     expect(report).toMatchObject({ rules: [], warnings: [{ message: expect.stringContaining('`query` refused') }] });
   });
 
