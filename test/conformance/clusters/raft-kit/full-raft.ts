@@ -78,7 +78,7 @@ export class Raft {
   arm() {
     clearTimeout(this.timer);
     const expire = () => (this.role === 'leader' ? this.beat() : this.campaign());
-    this.timer = setTimeout(() => this.turn(expire), this.role === 'leader' ? 50 : 200);
+    this.timer = setTimeout(() => this.turn(expire), this.role === 'leader' ? 50 : 200 + 200 * Math.random());
   }
 
   submit(command: string) {
@@ -197,6 +197,7 @@ export class Raft {
 
   onInstall(from: string, snapshot: Snapshot) {
     this.role = 'follower';
+    this.arm();
     if (snapshot.index > this.commitIndex) this.adopt(snapshot);
     this.send(from, { type: 'Ack', ok: true, index: snapshot.index, round: 0 });
   }

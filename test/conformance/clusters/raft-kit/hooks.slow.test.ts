@@ -55,6 +55,7 @@ it.each(fc.sample(combinations, { seed: 1, numRuns: 6 }))('a correct Raft passes
       ...Object.fromEntries(without.map((hook) => [hook, undefined])),
       read: isReadLocked ? (node) => node.queue.then(() => read(node)) : read,
       level: 'steps',
+      sharedClock: true,
       runs: 25,
       network,
     },
