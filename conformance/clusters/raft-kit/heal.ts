@@ -10,6 +10,8 @@ import type { Goal } from './events.ts';
 /** The timeouts for each node, and the leaders, after which the cluster counts as stuck. */
 const TIMEOUTS = 20;
 const LEADERS = 8;
+/** At most this many timers count as one timeout. */
+const RETRIES = 50;
 /** A leader gets this many heartbeats, and two more for each entry, because it may repair a log one entry at a time. */
 const HEARTBEATS = 12;
 /** It gets a command after every few heartbeats, because it may drop one, or announce a commit only with the next. */
@@ -79,6 +81,16 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
     }
   }
 
+  /** A node's next timer may only repeat a request. So in a cluster without a leader, its timers fire until it changes or stays silent. */
+  function* timeOut(node: string, needsLeader: boolean): Waiting<void> {
+    const view = cluster.view(node);
+    for (let left = needsLeader && cluster.supports('time') ? RETRIES : 1; left > 0; left--) {
+      const count = cluster.messages.length;
+      yield* round('timer', node);
+      if (cluster.view(node) !== view || cluster.messages.length === count) return;
+    }
+  }
+
   const isDone = (): boolean => {
     cluster.hasRecovered = hasRecovered(cluster);
     return cluster.isOver || cluster.hasRecovered;
@@ -108,7 +120,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
     // A follower may need its own timer to apply entries, or to tell the leader of a newer term.
     const first = random.below(names.length);
     const others = [...names.slice(first), ...names.slice(0, first)];
-    for (const node of beat === heartbeats ? others : others.slice(0, 1)) yield* round('timer', node);
+    for (const node of beat === heartbeats ? others : others.slice(0, 1)) yield* timeOut(node, leader === undefined);
     if (isDone()) return;
   }
   cluster.breaks('Progress');

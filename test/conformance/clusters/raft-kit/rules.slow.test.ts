@@ -125,3 +125,16 @@ describe('legal variations', () => {
     expect(result.actions.get('recoveries')).toBeGreaterThanOrEqual(4);
   });
 });
+
+it('the timers with which a candidate repeats its requests do not use up the timeouts for Progress', async () => {
+  const edits = {
+    '150 + 150 *': '1500 + 1500 *',
+    'this.send = send;': `this.send = (to, message) => {
+      send(to, message);
+      const isOpen = () => this.role === 'candidate' && this.disk.term === message.term;
+      if (message.type === 'RequestVote') setTimeout(() => isOpen() && this.send(to, message), 50);
+    };`,
+  };
+  const { rules, result } = await reportOf(withSchedule(bindingOf(edits), 'nodes 3; timer n1; timer n2; timer n3; heal'));
+  expect([rules, result.actions.get('recoveries')]).toEqual([[], 1]);
+});
