@@ -44,7 +44,7 @@ export const OF_RAFT_KIT: readonly Remedy[] = [
     name: 'accept, if no other rule notices the bug',
     before: run(FIGURE_8, { level: 'steps' }),
     advice: "add its name to the binding's `accept`",
-    after: run(FIGURE_8, { level: 'steps', runs: 2, accept: ['CommitsOwnTerm'] }),
+    after: run(FIGURE_8, { level: 'steps', longRatio: 0, accept: ['CommitsOwnTerm'] }),
     loses: 'except: accepted CommitsOwnTerm',
   },
   {
@@ -71,7 +71,7 @@ export const OF_RAFT_KIT: readonly Remedy[] = [
     name: 'runs',
     before: run(FORGETS_VOTE, {}, 10),
     advice: 'Set `runs`',
-    after: run(FORGETS_VOTE, { runs: 2 }),
+    after: run(FORGETS_VOTE, { runs: 2, longRatio: 0 }),
     loses: 'in 2 schedules',
   },
   {
