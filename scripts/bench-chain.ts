@@ -49,7 +49,8 @@ async function lead(servers: Servers, leader: number, others: readonly number[])
 /** Returns the acknowledged writes, and the longest wait in milliseconds. */
 async function write(servers: Servers, halfway?: () => Promise<void>): Promise<{ written: Map<string, string>; longest: number }> {
   const written = new Map<string, string>();
-  let [started, longest] = [0, 0];
+  let started = 0;
+  let longest = 0;
   const client = async (): Promise<void> => {
     while (started++ < WRITES) {
       if (started === WRITES / 2) await halfway?.();

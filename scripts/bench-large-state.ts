@@ -22,7 +22,9 @@ const { values } = parseArgs({
     port: { type: 'string' },
   },
 });
-const [protocol, records, length] = [protocolName(values.protocol), Number(values.records), Number(values.length)];
+const protocol = protocolName(values.protocol);
+const records = Number(values.records);
+const length = Number(values.length);
 const state = values.state === 'json' || values.state === 'map' ? values.state : assert.fail('--state takes json or map');
 assert(protocol !== undefined, 'there is no such protocol');
 assert(records > 0 && Number.isInteger(length) && length > 0, '--records and --length take positive whole numbers');

@@ -152,7 +152,9 @@ const { values } = parseArgs({
     write: { type: 'boolean', default: false },
   },
 });
-const [keys, rounds, seconds] = [Number(values.keys), Number(values.rounds), Number(values.seconds)];
+const keys = Number(values.keys);
+const rounds = Number(values.rounds);
+const seconds = Number(values.seconds);
 if (![keys, rounds, seconds].every((n) => Number.isInteger(n) && n > 0))
   throw new Error('--keys, --rounds and --seconds take positive whole numbers');
 const plan: Plan = { keys, rounds, seconds, clients: CLIENTS };

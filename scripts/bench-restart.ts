@@ -21,7 +21,8 @@ const isReady = async (nodes: Servers, server: number): Promise<boolean> => (awa
 
 /** Overwrites every key, and samples the largest memory and folder of any server. Then kills all servers, and times the first read. */
 async function size(nodes: Servers, data: DataSet): Promise<Figures> {
-  let [memory, disk] = [0, 0];
+  let memory = 0;
+  let disk = 0;
   const timer = setInterval(() => {
     memory = Math.max(memory, ...SERVERS.map((server) => nodes.memory(server)));
     disk = Math.max(disk, ...SERVERS.map((server) => nodes.disk(server)));
@@ -52,7 +53,8 @@ async function loopDelay(nodes: Servers, server: number): Promise<number> {
 async function rolling(nodes: Servers, data: DataSet): Promise<Figures> {
   const writers = new Writers(nodes, data, 500);
   const leader = await nodes.leader();
-  let [start, ready] = [0, 0];
+  let start = 0;
+  let ready = 0;
   await sleep(SETTLE);
   const steal = watchSteal();
   for (const server of SERVERS.map((n) => (leader + n) % SERVERS.length)) {

@@ -16,7 +16,9 @@ const build = (): string => pageFolder((text) => process.stderr.write(text));
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
 async function updateStates(folder: string): Promise<void> {
-  const [library, texts, stored] = [await builtLibrary(folder), builtTexts(folder, 'specifications'), storedStates()];
+  const library = await builtLibrary(folder);
+  const texts = builtTexts(folder, 'specifications');
+  const stored = storedStates();
   const states: Record<string, BrokenState> = {};
   for (const bug of reportedBugs) {
     const state = await findBrokenState(library, texts, bug, stored[bug.key]);

@@ -38,7 +38,9 @@ function repeatCommand({ seed }: Options): string {
 /** Prints the failures and the counts. @returns the exit code */
 function report(results: readonly Result[], options: Options): number {
   const those = (verdict: Result['verdict']): readonly Result[] => results.filter((result) => result.verdict === verdict);
-  const [passed, failed, notRun] = [those('passed'), those('failed'), those('not run')];
+  const passed = those('passed');
+  const failed = those('failed');
+  const notRun = those('not run');
   const verdict = failed.length > 0 ? 'failed' : notRun.length > 0 ? 'incomplete' : 'passed';
   const counts = { passed: passed.length, failed: failed.length, notRun: notRun.length };
   const command = repeatCommand(options);

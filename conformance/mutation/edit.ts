@@ -188,7 +188,8 @@ function occurrences(tokens: readonly Token[], code: string): readonly Span[] {
 }
 
 function isSameCode(a: string, b: string): boolean {
-  const [left, right] = [tokenize(a), tokenize(b)];
+  const left = tokenize(a);
+  const right = tokenize(b);
   return left.length === right.length && left.every(({ text }, i) => right[i]?.text === text);
 }
 

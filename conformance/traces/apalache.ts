@@ -103,7 +103,8 @@ function readValue(source: Source, node: JsonNode): TlaNode {
 function readFields(source: Source, record: JsonNode, items: readonly TlaNode[]): ReadonlyMap<string, TlaNode> {
   const fields = new Map<string, TlaNode>();
   for (let i = 0; i < items.length; i += 2) {
-    const [name, value] = [items[i], items[i + 1]];
+    const name = items[i];
+    const value = items[i + 1];
     if (name?.k !== 'str' || value === undefined) return refuse(source, record, 'a record must consist of names and values');
     fields.set(name.value, value);
   }

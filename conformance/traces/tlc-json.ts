@@ -107,7 +107,8 @@ class LossyJson implements Notation {
   }
 
   matches(told: number, value: Id): boolean {
-    const [node, answers] = [this.nodes[told], this.answers[told]];
+    const node = this.nodes[told];
+    const answers = this.answers[told];
     if (node === undefined || answers === undefined) return false;
     return getOrCompute(answers, value, () => this.fits(node, value));
   }

@@ -89,7 +89,8 @@ export function openCounterexample<N extends Placed>(source: Source, parts: Node
     const [from, how, to] = items(edge, 'a step');
     if (from === undefined || how === undefined || to === undefined)
       return refuse(source, edge, 'a step has a state, an action and a state');
-    const [a, b] = [checkedIndex(from, listed), checkedIndex(to, listed)];
+    const a = checkedIndex(from, listed);
+    const b = checkedIndex(to, listed);
     if (b === a + 1) actions.set(b, action(how));
     else if (b <= a && a === listed.length - 1) loop = { at: edge.at, to: b, action: a === b ? undefined : action(how) };
     else refuse(source, edge, `a step from state ${a + 1} to state ${b + 1}`);
@@ -129,7 +130,8 @@ export function openCounterexample<N extends Placed>(source: Source, parts: Node
     const name = fields?.get('name');
     const text = name === undefined ? undefined : parts.string(name);
     if (fields === undefined || text === undefined) return refuse(source, node, 'an action has a name');
-    const [names, context] = [fields.get('parameters'), fields.get('context')];
+    const names = fields.get('parameters');
+    const context = fields.get('context');
     const values = context === undefined ? undefined : parts.fields(context);
     if (names === undefined || values === undefined) return { name: text, parameters: [] };
     const parameters = items(names, 'the parameters').map(

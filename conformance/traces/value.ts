@@ -209,7 +209,8 @@ function decodeFunction(context: ValueContext, pairs: readonly (readonly [TlaNod
 
 function decodeInterval(context: ValueContext, from: TlaNode, to: TlaNode): Id {
   if (from.k !== 'int' || to.k !== 'int') return refuse(context.source, to, 'an interval has two integers');
-  const [a, b] = [int32Of(context.source, from, from.text), int32Of(context.source, to, to.text)];
+  const a = int32Of(context.source, from, from.text);
+  const b = int32Of(context.source, to, to.text);
   const set = context.heap.interval(a, b);
   // As in the engine's own states, an interval is expanded unless it is too large to enumerate.
   return context.heap.isEnumerable(set) ? context.heap.norm(set) : set;

@@ -74,7 +74,8 @@ function differing(run: Run | undefined, other: Run | undefined): readonly Compa
 }
 
 function countsText({ theirs: [theirs], ours: [ours] }: Runs): string {
-  const [before, after] = [differing(theirs, ours), differing(ours, theirs)];
+  const before = differing(theirs, ours);
+  const after = differing(ours, theirs);
   if (after.length === 0) return 'Every model has the same counts in both builds.';
   console.error(`The counts differ in: ${after.map(({ name }) => name).join(', ')}`);
   return `The counts differ in ${after.length} of these models, which have ${transitionsOf(before)} transitions in the first build and ${transitionsOf(after)} in the second.`;
@@ -107,7 +108,8 @@ interface Plan {
 
 /** Runs the benchmark, and returns its conditions and table as Markdown. */
 export async function conformFigures({ root, clone, scratch, rounds, only, every }: Plan, conditions: readonly string[]): Promise<string> {
-  const [theirs, ours] = [await defaultModels(clone), await defaultModels(root)];
+  const theirs = await defaultModels(clone);
+  const ours = await defaultModels(root);
   const common = ours.filter((name) => theirs.includes(name));
   const unknown = only.find((name) => !common.includes(name));
   if (unknown !== undefined) throw new Error(`${unknown} is not a default model of both builds`);

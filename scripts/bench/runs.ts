@@ -42,7 +42,8 @@ function save(path: string, measured: Measured): void {
 /** Describes a mismatch between the counts of two runs. A missing count is not a mismatch. */
 export function contradiction(one: Run, other: Run): string | undefined {
   for (const count of ['generated', 'distinct', 'depth'] as const) {
-    const [a, b] = [one.counts[count], other.counts[count]];
+    const a = one.counts[count];
+    const b = other.counts[count];
     if (a !== undefined && b !== undefined && a !== b)
       return `${one.task}: ${one.engine} says ${count} ${a}, ${other.engine} says ${b}: there is nothing to compare`;
   }

@@ -138,7 +138,8 @@ function quotient(a: number | undefined, b: number | undefined): number | undefi
 /** The number of runs behind each median, as a range if it varies. */
 function rounds(lines: readonly Line[]): string {
   const counts = lines.flatMap(({ by }) => [...by.values()].map(({ runs }) => runs));
-  const [least, most] = [Math.min(...counts), Math.max(...counts)];
+  const least = Math.min(...counts);
+  const most = Math.max(...counts);
   return least === most ? String(least) : `${least} to ${most}`;
 }
 

@@ -53,7 +53,8 @@ function warn({ key }: ReportedBug, reason: string): undefined {
 export async function writeBugPages(folder: string): Promise<void> {
   const { module } = await runnerImport<{ readonly prerender: Prerender }>(PRERENDER, { logLevel: 'warn' });
   const template = readFileSync(join(folder, 'index.html'), 'utf8');
-  const [library, states] = [await builtLibrary(folder), storedStates()];
+  const library = await builtLibrary(folder);
+  const states = storedStates();
   for (const bug of reportedBugs) {
     const state = states[bug.key] ?? warn(bug, 'No path is stored.');
     if (state === undefined) continue;

@@ -5,7 +5,8 @@ import type { Browser, Page } from 'playwright-core';
 import { crop, hashOf, type Preview, PUBLIC, previews, staticTab } from './previews.ts';
 
 /** The size that the Open Graph tags in index.html declare. */
-const [WIDTH, HEIGHT] = [1200, 630];
+const WIDTH = 1200;
+const HEIGHT = 630;
 
 /** Link previews are shown small, so each image uses the largest of these scales at which everything fits. */
 const SCALES: readonly number[] = [1.5, 1.25, 1];

@@ -62,7 +62,8 @@ const options = { ...place, timeout: 300_000 };
 const member: Pick<Member<Iterable<unknown>, Put>, 'submit' | 'read' | 'addMember'> = state === 'map'
   ? await replicate({ ...map, ...options })
   : await replicate({ ...pages, ...options });
-let [isWriting, writing] = [false, Promise.resolve()];
+let isWriting = false;
+let writing = Promise.resolve();
 
 async function put(page: number): Promise<void> {
   const text = randomBytes(PAGE * length).toString('base64');

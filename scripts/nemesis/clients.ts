@@ -123,7 +123,8 @@ export class Clients {
     const { ports, pause, patience, seed } = this.options;
     const random = randomOf(seed, `client ${n}`);
     const next = (): KeyOp => (n % READERS === 0 ? this.work.read(random) : this.work.next(random, n));
-    let [lives, server] = [1, n % ports.length];
+    let lives = 1;
+    let server = n % ports.length;
     let connection: RedisClient | undefined;
     while (!this.isOver) {
       if (connection === undefined || random.chance(0.02)) {

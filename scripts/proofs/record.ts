@@ -28,7 +28,8 @@ function digestsOf(modules: Modules): Digests {
 /** Describes each difference between the record and the current modules of each proof. */
 export function differences(record: ReadonlyMap<string, Digests>, current: ReadonlyMap<string, Modules>): readonly string[] {
   const stale = [...current].flatMap(([proof, modules]) => {
-    const [before, now] = [record.get(proof), digestsOf(modules)];
+    const before = record.get(proof);
+    const now = digestsOf(modules);
     const command = `Run: npm run proofs -- ${proof}`;
     if (before === undefined) return [`${proof} has no record of a pass. ${command}`];
     const changed = Object.keys({ ...before, ...now }).filter((name) => before[name] !== now[name]);

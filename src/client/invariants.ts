@@ -101,7 +101,8 @@ export const SessionAgreement: Invariant = (c, s) => {
   return c.servers.every((x) =>
     c.servers.every((y) => {
       if (at(applied, x) !== at(applied, y)) return true;
-      const [m, n] = [at(machine, x), at(machine, y)];
+      const m = at(machine, x);
+      const n = at(machine, y);
       const agree = c.clients.every((client) => compare(sessionOf(m, client), sessionOf(n, client)) === 0);
       return agree && m.time === n.time && compare(m.value, n.value) === 0;
     }),
@@ -141,7 +142,8 @@ export const MonotonicSerial: StepProperty = (c, s, t) => c.clients.every((x) =>
 
 /** While a server remains the leader, it removes no entry from its log and its applied index never decreases. */
 export const LeaderForgetsNothing: StepProperty = (_, s, t) => {
-  const [before, after] = [clusterOf(s), clusterOf(t)];
+  const before = clusterOf(s);
+  const after = clusterOf(t);
   if (after.leader !== before.leader) return true;
   const entries = [...after.log, ...after.suffix];
   const isKept = [...before.log, ...before.suffix].every((e, n) => compare(e, entries[n]) === 0);

@@ -396,7 +396,8 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
 export const TransferIsToEqual: StepProperty = (c, s, t) =>
   t.network.every((m) => {
     if (m.type !== 'StepUpRequest' || s.network.some((sent) => sent.type === m.type && compare(sent, m) === 0)) return true;
-    const [primary, other] = [at(s.processes, m.from), at(s.processes, m.to)];
+    const primary = at(s.processes, m.from);
+    const other = at(s.processes, m.to);
     return other.currentTerm !== m.term || (c.voters.includes(m.to) && !Newer(LastOf(primary.log), LastOf(other.log)));
   });
 

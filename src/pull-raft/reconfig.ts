@@ -70,7 +70,8 @@ export function subsets(all: readonly string[]): readonly (readonly string[])[] 
 
 /** PullLogReconfig!NewerLog: logs are compared by their last term, and then by length. */
 function NewerLog(a: Member, b: Member): boolean {
-  const [last, other] = [a.log.at(-1) ?? 0, b.log.at(-1) ?? 0];
+  const last = a.log.at(-1) ?? 0;
+  const other = b.log.at(-1) ?? 0;
   return last > other || (last === other && a.log.length > b.log.length);
 }
 
@@ -123,7 +124,8 @@ export function Write(c: ReconfigConfig, s: ReplicaSet, i: string): Acted {
 
 /** PullLogReconfig!Pull. Member i copies the next entry from member j, whose log extends its own. */
 export function Pull(s: ReplicaSet, i: string, j: string): Acted {
-  const [member, source] = [at(s.members, i), at(s.members, j)];
+  const member = at(s.members, i);
+  const source = at(s.members, j);
   const { log } = member;
   if (member.state !== 'Secondary') return undefined;
   const next = source.log[log.length];
@@ -134,7 +136,8 @@ export function Pull(s: ReplicaSet, i: string, j: string): Acted {
 
 /** PullLogReconfig!Rollback. Member i removes its last entry, because the newer log of member j does not contain it. */
 export function Rollback(s: ReplicaSet, i: string, j: string): Acted {
-  const [member, source] = [at(s.members, i), at(s.members, j)];
+  const member = at(s.members, i);
+  const source = at(s.members, j);
   const last = member.log.at(-1);
   if (member.state !== 'Secondary') return undefined;
   if (last === undefined) return undefined;

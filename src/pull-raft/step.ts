@@ -412,7 +412,8 @@ function advanceChange(c: PullRaftConfig, i: string): Course {
 function advanceChangeFully(c: PullRaftConfig, i: string): Course {
   const once = advanceChange(c, i);
   return (run) => {
-    let [before, after] = [run, once(run)];
+    let before = run;
+    let after = once(run);
     while (after !== before) [before, after] = [after, once(after)];
     return after;
   };

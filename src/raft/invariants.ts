@@ -307,7 +307,8 @@ export const OneChangeAtATime: Invariant = (c, s) =>
     const { committed } = s.history;
     const configs = range(Base(state) + 1, LastIndex(state)).filter((n) => EntryAt(state, n)?.type === 'config');
     return configs.every((n) => {
-      const [old, next] = [ConfigAt(state, n - 1), ConfigAt(state, n)];
+      const old = ConfigAt(state, n - 1);
+      const next = ConfigAt(state, n);
       const { voters, learners } = next;
       const hasLearned = (j: string): boolean => old.voters.includes(j) || old.learners.includes(j);
       return (
@@ -374,7 +375,8 @@ export const MonotonicMatchIndex: StepProperty = (c, s, t) =>
 /** Section 5.3: nextIndex decreases only after a rejection in the current term that is not stale. */
 export const NextIndexBackOnRefusal: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
-    const [before, after] = [at(s.processes, i), at(t.processes, i)];
+    const before = at(s.processes, i);
+    const after = at(t.processes, i);
     if (before.state !== 'Leader' || after.state !== 'Leader') return true;
     return c.servers.every((j) => {
       const next = at(before.nextIndex, j);
@@ -389,7 +391,8 @@ export const NextIndexBackOnRefusal: StepProperty = (c, s, t) =>
 export const OnlyLeadersCommit: StepProperty = (c, s, t) =>
   compare(s.history.committed, t.history.committed) === 0 ||
   c.servers.some((i) => {
-    const [before, after] = [at(s.processes, i), at(t.processes, i)];
+    const before = at(s.processes, i);
+    const after = at(t.processes, i);
     return before.state === 'Leader' && after.commitIndex > before.commitIndex && TermAt(after, after.commitIndex) === after.currentTerm;
   });
 
@@ -408,7 +411,8 @@ export const LeaderAppendOnly: StepProperty = (c, s, t) =>
  */
 export const StatesInOrder: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
-    const [before, after] = [at(s.processes, i), at(t.processes, i)];
+    const before = at(s.processes, i);
+    const after = at(t.processes, i);
     if (after.state === 'Leader') return before.state === 'Leader' || before.state === 'Candidate';
     if (before.state !== 'Leader') return true;
     if (after.state !== 'Follower') return false;
@@ -437,7 +441,8 @@ export const TransferStopsRequests: StepProperty = (c, s, t) =>
 export const TransferIsToEqual: StepProperty = (_, s, t) =>
   t.network.every((m) => {
     if (m.type !== 'TimeoutNowRequest' || s.network.some((sent) => sent.type === m.type && compare(sent, m) === 0)) return true;
-    const [leader, other] = [at(s.processes, m.leaderId), at(s.processes, m.to)];
+    const leader = at(s.processes, m.leaderId);
+    const other = at(s.processes, m.to);
     return other.currentTerm !== m.term || (Voters(leader).includes(m.to) && LastIndex(other) >= LastIndex(leader));
   });
 

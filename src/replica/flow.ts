@@ -105,7 +105,8 @@ export class Flow {
     if (next > log.last || (match === 0 && inflight.isAsked)) return undefined;
     const room = MAX_LENGTH - inflight.sent.reduce((sum, { length }) => sum + length, 0);
     if (inflight.sent.length >= MAX_REQUESTS || room <= 0) return undefined;
-    let [index, length] = [next, 0];
+    let index = next;
+    let length = 0;
     while (index <= log.last && length < Math.min(room, MAX_REQUEST)) {
       length += lengthOf(index);
       index += 1;

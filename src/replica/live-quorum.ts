@@ -20,7 +20,8 @@ export function quorumSize(voters: number, acceptQuorum: number | undefined): nu
 }
 
 export function whyNoQuorum(voters: readonly string[], isUp: (name: string) => boolean, acceptQuorum?: number): string | undefined {
-  const [silent, needed] = [voters.filter((name) => !isUp(name)), quorumSize(voters.length, acceptQuorum)];
+  const silent = voters.filter((name) => !isUp(name));
+  const needed = quorumSize(voters.length, acceptQuorum);
   if (silent.length === 0 || voters.length - silent.length >= needed) return undefined;
   const cause = `${needed} of the voters ${voters.join(', ')} would have to be up, but the leader does not hear ${silent.join(', ')}`;
   return `the change would leave no live majority: ${cause}. Start or remove the silent members first, or set the option force`;

@@ -132,7 +132,8 @@ export class Mail {
 
   private isWorthSending({ to, m, replaceable }: Outgoing, now: number): boolean {
     if (replaceable === 'question') {
-      const [text, asked] = [JSON.stringify(m), this.questions.get(to)];
+      const text = JSON.stringify(m);
+      const asked = this.questions.get(to);
       if (asked?.text === text && now - asked.at < this.patience * QUESTION_RETRY) return false;
       this.questions.set(to, { text, at: now });
       return true;

@@ -24,7 +24,10 @@ function mixed(seed: number, name: string): number {
 
 /** Creates the stream for a seed and a name. The generator is sfc32 from Chris Doty-Humphrey's PractRand. */
 export function randomOf(seed: number, name: string): Random {
-  let [a, b, c, counter] = [mixed(seed, name), mixed(seed, `${name}'`), seed | 0, 1];
+  let a = mixed(seed, name);
+  let b = mixed(seed, `${name}'`);
+  let c = seed | 0;
+  let counter = 1;
   const next = (): number => {
     const t = (((a + b) | 0) + counter) | 0;
     counter = (counter + 1) | 0;

@@ -110,7 +110,9 @@ function startsIn(records: Records): number {
 
 /** Validates the envelope of a message. The protocol validates its contents. */
 function opened(x: unknown, self: string): { readonly from: string; readonly body: Body } {
-  const [from, to, body] = [read.name(read.peek(x, 'from')), read.peek(x, 'to'), readBody(read.peek(x, 'body'))];
+  const from = read.name(read.peek(x, 'from'));
+  const to = read.peek(x, 'to');
+  const body = readBody(read.peek(x, 'body'));
   if (from === undefined || body === undefined) throw new TypeError('receive takes a message from sendNow or sendAfterWrite, as an object');
   if (to !== self) throw new TypeError(`${self} received a message for ${String(to)}`);
   checkName(from);

@@ -63,7 +63,8 @@ export function storedOf(group: number, records: Records): Stored {
 
 /** Whether two values give the same record. Their fields are usually identical, which saves serializing them. */
 function isSameJson(a: unknown, b: unknown): boolean {
-  const [x, y] = [propertiesOf(a), propertiesOf(b)];
+  const x = propertiesOf(a);
+  const y = propertiesOf(b);
   const names = Object.keys(x);
   const isIdentical =
     names.length > 0 && names.length === Object.keys(y).length && names.every((name) => Object.hasOwn(y, name) && x[name] === y[name]);
@@ -83,7 +84,8 @@ export function difference(group: number, before: Stored | undefined, after: Sto
     change('snapshot', 0, { ...propertiesOf(after.snapshot), machine });
   }
   if (before?.log === after.log && before.first === after.first) return changes;
-  const [old, first] = [before?.log ?? [], before?.first ?? after.first];
+  const old = before?.log ?? [];
+  const first = before?.first ?? after.first;
   // A new snapshot shifts the positions of the remaining entries.
   const moved = after.first - first;
   for (let k = first; k < Math.min(after.first, first + old.length); k++) change('log', k, undefined);

@@ -124,7 +124,8 @@ describe('measuring', () => {
   });
 
   it('the benchmark drops a model whose counts differ between engines, and continues with the other models', async () => {
-    const [right, wrong] = [engine(THEIRS, []), engine(THEIRS, [], { ...counts, distinct: 999 })];
+    const right = engine(THEIRS, []);
+    const wrong = engine(THEIRS, [], { ...counts, distinct: 999 });
     const engines = [engine(OURS, []), { name: THEIRS, run: (model: Task) => (model.name === 'A' ? wrong : right).run(model) }];
     const { runs, failures } = await measure({
       tasks: [task('A'), task('B')],

@@ -93,7 +93,9 @@ describe('a small package', () => {
     const files = await bundle(place, readSources(place));
     write(join(place, 'dist'), files);
     const load = (name: string): Promise<Readonly<Record<string, unknown>>> => import(pathToFileURL(join(place, 'dist', name)).href);
-    const [one, command, thread] = [await load('src/one.js'), await load('conformance/cli/run.js'), await load('src/deep/thread.js')];
+    const one = await load('src/one.js');
+    const command = await load('conformance/cli/run.js');
+    const thread = await load('src/deep/thread.js');
     expect(one.Shared).toBeTypeOf('function');
     expect(command.Shared).toBe(one.Shared);
     expect(thread.Shared).toBe(one.Shared);

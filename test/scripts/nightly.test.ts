@@ -88,7 +88,8 @@ describe('the verdict on a result', () => {
   });
 
   it('the nightly run fails an Apalache check whose result differs from the expected result in manifest.json', () => {
-    const [step, bug] = [checkNamed('apalache', 'paxos/step').judge, checkNamed('apalache', 'paxos/step_bug').judge];
+    const step = checkNamed('apalache', 'paxos/step').judge;
+    const bug = checkNamed('apalache', 'paxos/step_bug').judge;
     expect(reason(step, { verdict: 'ok', complete: true, bound: 1 })).toBeUndefined();
     expect(reason(step, { verdict: 'ok', complete: true, bound: 0 })).toBe('0 of 1 steps were checked');
     expect(reason(step, { verdict: 'safety', property: 'IndInv' })).toBe('verdict is safety, but the manifest has ok');

@@ -55,7 +55,8 @@ function pastOf(scene: Scene, i: string, maxBal: Ballot, isBehind: boolean): Pas
   // A snapshot hides the slots of its changes, so it often ends before those that have not taken effect.
   const kept = draw.pick([draw.below(2), draw.below(span + 1), draw.below(span + 1), (c.alpha ?? 0) + draw.below(span)]);
   const base = hasSnapshot ? Math.max(0, commit - kept) : 0;
-  const [older, newer] = [ballotUpTo(scene, maxBal), ballotUpTo(scene, maxBal)];
+  const older = ballotUpTo(scene, maxBal);
+  const newer = ballotUpTo(scene, maxBal);
   const turn = draw.below(commit - base + 1);
   return { i, maxBal, base, commit, votes: decided.slice(base, commit).map((val, n) => ({ bal: n < turn ? older : newer, val })) };
 }

@@ -90,7 +90,8 @@ function proposer(draw: Draw, c: Setting, p: string, promised: readonly Msg1b[])
 
 /** About a quorum accepts one value. The others accept another value, or the same value in another ballot, and must not count. */
 function acceptances(draw: Draw, c: Setting): readonly PaxosMessage[] {
-  const [bal, val] = [draw.pick(c.ballots), draw.pick(c.values)];
+  const bal = draw.pick(c.ballots);
+  const val = draw.pick(c.values);
   const agreeing = nearQuorum(draw, c, c.quorums);
   return c.acceptors.flatMap((acc): readonly PaxosMessage[] => {
     if (agreeing.includes(acc)) return [{ type: '2b', acc, bal, val }];

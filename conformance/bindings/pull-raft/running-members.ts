@@ -108,7 +108,8 @@ function goalOf(c: PullRaftModelConfig, { a, before, taken }: Handled): Members 
  */
 function isStepTowards(now: Members, next: Members, goal: Members): boolean {
   if (Overlap(now.voters, goal.voters)) return isSame(next, goal);
-  const [added, removed] = [without(next.voters, now.voters), without(now.voters, next.voters)];
+  const added = without(next.voters, now.voters);
+  const removed = without(now.voters, next.voters);
   const isCloser = added.every((j) => goal.voters.includes(j)) && removed.every((j) => !goal.voters.includes(j));
   const counts = now.voters.length > goal.voters.length ? [0, 1] : [1, 0];
   const learners = without([...new Set([...now.learners, ...allMembers(goal)])], next.voters);

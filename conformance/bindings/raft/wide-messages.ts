@@ -35,7 +35,9 @@ const voteResponse: Maker = ({ draw, receiver, to, from, term }) => {
 /** A batch starts and ends near the fork, the receiver's snapshot or the end of its log. */
 const appendRequest: Maker = ({ draw, past, receiver, to, from, term, line, fork }) => {
   const { snapshot, commitIndex } = receiver.state;
-  const [first, end, ownEnd] = [past.origin.lastIncludedIndex, endOf(past, line), endOf(past, receiver.line)];
+  const first = past.origin.lastIncludedIndex;
+  const end = endOf(past, line);
+  const ownEnd = endOf(past, receiver.line);
   const prevLogIndex = near(draw, [fork, fork - 2, snapshot.lastIncludedIndex, snapshot.lastIncludedIndex - 2, ownEnd], first, end);
   const last = near(draw, [end, end, fork + 1, ownEnd, prevLogIndex + 1], prevLogIndex, end);
   const batch = { prevLogIndex, prevLogTerm: termAt(past, line, prevLogIndex), entries: between(past, line, prevLogIndex, last) };

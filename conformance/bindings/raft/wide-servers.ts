@@ -147,7 +147,8 @@ function settledCommit({ c, past }: Scene, { id, line, config, state }: Server, 
 function leader(scene: Scene, server: Server): Server {
   const { draw, c, past, isSettled } = scene;
   const { id, line, config, state } = server;
-  const [base, last] = [state.snapshot.lastIncludedIndex, endOf(past, line)];
+  const base = state.snapshot.lastIncludedIndex;
+  const last = endOf(past, line);
   const retainedFrom = Math.max(past.origin.lastIncludedIndex, base - (c.maxRetained ?? 0));
   const behind = [base, base - 2, retainedFrom, retainedFrom - 1];
   const target = Math.min(last, near(draw, [state.commitIndex + 1, configIndexOf(past, line), last], state.commitIndex + 1, last + 1));
@@ -186,7 +187,8 @@ function extended(scene: Scene, { line, state }: Server): Extended {
   const { draw, c, past, isSettled } = scene;
   const { chunkSize = 0, maxRetained = 0 } = c;
   const { commitIndex, lastApplied, snapshot } = state;
-  const [base, size] = [snapshot.lastIncludedIndex, snapshot.machine.length];
+  const base = snapshot.lastIncludedIndex;
+  const size = snapshot.machine.length;
   const names = c.followerReads === true && state.state !== 'Leader' ? [...shuffled(draw, scene.reads)] : [];
   const some = (): readonly string[] => names.splice(0, draw.pick([0, 1, 2, 3, names.length])).toSorted(compare);
   const lowest = isSettled ? lastApplied + 1 : 0;
@@ -233,7 +235,8 @@ function inRole(scene: Scene, id: string): Server {
   const isChanging = role === 'leader' && draw.oneIn(4);
   const whole = isChanging ? [...log, change(scene, id, term)] : log;
   const line = role === 'leader' ? whole : log.slice(0, upTo(draw, log.length));
-  const [last, configIndex] = [endOf(past, line), configIndexOf(past, line)];
+  const last = endOf(past, line);
+  const configIndex = configIndexOf(past, line);
   // A leader's guards turn on an entry of its term and on its configuration. A follower needs uncommitted entries to have conflicts.
   const ownFrom = first + line.findLastIndex((entry) => entry.term < term) + 2;
   const marks = role === 'leader' ? [last, last, last - 1, last - 3, ownFrom, configIndex - 1] : [first, last, ownFrom - 2, configIndex];

@@ -42,7 +42,8 @@ const LARGE_INDEXES = ['MaxIndex = 1000000000', 'CommittedBy <- CommittedAfterGa
 const TWO_VALUES = 'Value = {"", v1}';
 const MANY_READS = `Read = ${setOf('r', 12)}`;
 /** Each term is an action of every server, so only small clusters have many. */
-const [SOME_TERMS, MANY_TERMS] = ['Electable <- AnyoneFor26Terms', 'Electable <- AnyoneFor260Terms'];
+const SOME_TERMS = 'Electable <- AnyoneFor26Terms';
+const MANY_TERMS = 'Electable <- AnyoneFor260Terms';
 /** Pipelining has an action for each length of a batch, and CheckQuorum for each set of servers. Without them, both can be large. */
 const UNPIPELINED = ['Pipelining = FALSE', 'CheckQuorum = FALSE'];
 

@@ -84,7 +84,8 @@ export class Accounts {
       const exact = this.nearest(fitter, ways, 0);
       const fit = exact?.cost === 0 ? exact : this.nearest(fitter, ways);
       if (fit === undefined) return undefined;
-      const [before, after] = [reader.valuesOf(fitter.step.now), reader.valuesOf(fitter.step.next)];
+      const before = reader.valuesOf(fitter.step.now);
+      const after = reader.valuesOf(fitter.step.next);
       const changes = variables.flatMap(({ name }, i) => changesOf(u, name, nth(before, i), nth(after, i), false));
       // An update of one entry mentions the whole variable, but does not depend on its other entries.
       const isUpdated = ([name, key]: Part): boolean =>

@@ -49,8 +49,10 @@ export function changesOf(u: Universe, variable: string, first: Value, second: V
     new Map(keys.map((key, i) => [u.show(key), nth(values, i)]));
 
   const inSets = (part: Part, name: string, a: Value, b: Value): readonly Change[] => {
-    const [left, right] = [byKey(u.list(a)), byKey(u.list(b))];
-    const [gone, added] = [[...left].filter(([key]) => !right.has(key)), [...right].filter(([key]) => !left.has(key))];
+    const left = byKey(u.list(a));
+    const right = byKey(u.list(b));
+    const gone = [...left].filter(([key]) => !right.has(key));
+    const added = [...right].filter(([key]) => !left.has(key));
     const [, x] = gone[0] ?? [];
     const [key = '', y] = added[0] ?? [];
     if (pairs && gone.length === added.length && isRecord(x) && isRecord(y) && x.keys.join() === y.keys.join())
@@ -63,7 +65,8 @@ export function changesOf(u: Universe, variable: string, first: Value, second: V
   };
 
   const inTables = (part: Part, name: string, f: Table, g: Table): readonly Change[] => {
-    const [left, right] = [byKey(f.keys, f.values), byKey(g.keys, g.values)];
+    const left = byKey(f.keys, f.values);
+    const right = byKey(g.keys, g.values);
     return [...byKey([...f.keys, ...g.keys])].flatMap(([id, key]) =>
       within([...part, id], typeof key === 'string' ? `${name}.${key}` : `${name}[${text(key)}]`, left.get(id), right.get(id)),
     );

@@ -166,7 +166,8 @@ export class Fitter {
   /** Compares the value of an expression with the next value of a variable. */
   changes(variable: Term, { x, env }: Term): readonly Change[] {
     const { reader, step } = this;
-    const [wanted, next] = [reader.value(x, env, step), reader.value(variable.x, variable.env, { now: step.next, next: undefined })];
+    const wanted = reader.value(x, env, step);
+    const next = reader.value(variable.x, variable.env, { now: step.next, next: undefined });
     return wanted === next ? [] : changesOf(reader.u, reader.text(variable), wanted, next, true);
   }
 

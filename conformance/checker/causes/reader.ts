@@ -31,7 +31,8 @@ export class Reader extends Interpreter {
 
   /** @param heap stores the states, which may come from another model with the same variables */
   constructor(model: Model, heap: Heap = model.heap) {
-    const [own, states] = [new Opinion(model, 'all'), new Opinion({ ...model, heap, values: new Map() }, 'all')];
+    const own = new Opinion(model, 'all');
+    const states = new Opinion({ ...model, heap, values: new Map() }, 'all');
     const { u } = states;
     // Each heap has its own order of names.
     const sorted = (value: Value): Value => (kindOf(value) === 'set' ? u.set(u.list(value).map(sorted)) : value);

@@ -144,7 +144,8 @@ export function isTrueOf(graph: BehaviourGraph, { prefix, cycle }: Lasso, formul
       case 'eventually':
         return states.some((_, later) => later >= Math.min(at, loop) && holds(f.body, later));
       default: {
-        const [state, next] = [states[at] ?? 0, states[after(at)] ?? 0];
+        const state = states[at] ?? 0;
+        const next = states[after(at)] ?? 0;
         let step = graph.begins(state);
         while (step < graph.ends(state) && graph.target(state, step) !== next) step++;
         return graph.satisfies(f, state, step < graph.ends(state) ? step : -1);

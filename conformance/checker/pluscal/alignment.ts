@@ -58,7 +58,9 @@ const MAX_CELLS = 16_000_000;
 export function aligned(a: readonly Piece[], b: readonly Piece[]): ReadonlyMap<number, number> {
   const found = new Map<number, number>();
   const isSame = (i: number, j: number): boolean => a[i]?.text === b[j]?.text;
-  let [start, endA, endB] = [0, a.length, b.length];
+  let start = 0;
+  let endA = a.length;
+  let endB = b.length;
   for (; start < Math.min(endA, endB) && isSame(start, start); start++) found.set(start, start);
   while (start < Math.min(endA, endB) && isSame(endA - 1, endB - 1)) found.set(--endA, --endB);
   const width = endB - start + 1;

@@ -26,7 +26,8 @@ export function algorithmPlaces(source: Source): ((loc: Loc) => Loc | 'generated
   const length = lines.length - (current?.file.lines.length ?? 0);
   if (current === undefined || length <= 0) return undefined;
   const { translation: begin, line: start } = current.file;
-  const [first, last] = [begin + 2, begin + 1 + length];
+  const first = begin + 2;
+  const last = begin + 1 + length;
   // Before version 1.5, every translation had a program counter.
   const isEarly = !current.read.shape.hasCounter && lines.slice(first - 1, last).some((line) => /\bpc' =/.test(line));
   const analysed = (isEarly ? translatable(lines, { label: true, version: 1400 }) : undefined) ?? current;

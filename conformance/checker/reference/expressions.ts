@@ -247,7 +247,8 @@ export abstract class Evaluator {
   protected isUnchanged(x: X, env: Env, step: Step): boolean {
     const term = this.names.behind(x, env);
     if (term.x.k === 'tuple' && !this.u.isEager) return term.x.items.every((item) => this.isUnchanged(item, term.env, step));
-    const [before, after] = [this.value(x, env, step), this.value(x, env, { now: step.next, next: undefined })];
+    const before = this.value(x, env, step);
+    const after = this.value(x, env, { now: step.next, next: undefined });
     // A value that has changed its type has changed, although the two cannot be compared.
     return this.u.isEager ? this.u.equal(after, before) : before === after || this.u.show(before) === this.u.show(after);
   }

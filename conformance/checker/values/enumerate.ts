@@ -296,7 +296,8 @@ export abstract class HeapEnumerate extends HeapSizes {
   }
 
   private functionCursor(s: Id): Cursor {
-    const [from, to] = [this.part(s, 0), this.part(s, 1)];
+    const from = this.part(s, 0);
+    const to = this.part(s, 1);
     for (const part of [from, to]) if (this.sizeBound(part) === Infinity) this.notListable(s, part);
     const keys = this.norm(from);
     const n = this.size(keys);
@@ -311,7 +312,8 @@ export abstract class HeapEnumerate extends HeapSizes {
   }
 
   private capCursor(s: Id): Cursor {
-    const [a, b] = [this.part(s, 0), this.part(s, 1)];
+    const a = this.part(s, 0);
+    const b = this.part(s, 1);
     const [walked, tested] = this.isEnumerable(a) || this.sizeBound(a) <= this.sizeBound(b) ? [a, b] : [b, a];
     if (this.sizeBound(walked) < Infinity) return filterCursor(this.cursor(walked), (x) => this.has(tested, x));
     return fail(`Cannot list the intersection of ${this.toText(a)} and ${this.toText(b)}, because neither can be listed`);

@@ -170,7 +170,8 @@ export abstract class HeapLazy extends HeapEnumerate {
     if (!this.isSet(a) || !this.isSet(b)) {
       return fail(`\\cup needs two sets, not ${this.toText(a)} and ${this.toText(b)}`);
     }
-    const [x, y] = [this.operand(a), this.operand(b)];
+    const x = this.operand(a);
+    const y = this.operand(b);
     if (this.isExplicit(x) && this.isExplicit(y)) return this.union(x, y);
     if (x === this.emptySet || x === y) return y;
     return y === this.emptySet ? x : this.made(L_CUP, x, y);

@@ -48,7 +48,8 @@ export abstract class HeapSizes extends HeapSets {
         return factors.includes(Infinity) ? Infinity : factors.reduce((product, factor) => finite(product * factor), 1);
       }
       case L_CUP: {
-        const [a, b] = [operand(0), operand(1)];
+        const a = operand(0);
+        const b = operand(1);
         return a === Infinity || b === Infinity ? Infinity : finite(a + b);
       }
       case L_CAP:

@@ -208,7 +208,8 @@ export abstract class HeapTrees extends HeapStore {
   /** The position, from 0, of the first element in which two different long sequences of the same length differ. */
   protected firstDifference(a: Id, b: Id): number {
     const blocks = this.blocksOf(a);
-    let [x, y] = [this.part(a, TREE), this.part(b, TREE)];
+    let x = this.part(a, TREE);
+    let y = this.part(b, TREE);
     if (x === y) return blocks * this.width + this.firstOther(a, b) - REST;
     let at = 0;
     for (let level = this.heightOf(blocks); level >= 0; level--) {

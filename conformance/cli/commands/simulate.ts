@@ -166,7 +166,8 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
     return { verdict, tallies: all, complete, requiresCoverage, requiresPairs, seconds: seconds(), command: shellLine(host.argv), story };
   };
   const line = statusLine(io, (left) => {
-    const [done, steps] = [sumOf([...tallies.values()], (t) => t.seeds), sumOf([...tallies.values()], (t) => t.steps)];
+    const done = sumOf([...tallies.values()], (t) => t.seeds);
+    const steps = sumOf([...tallies.values()], (t) => t.steps);
     return [`${done} of ${counted(total, 'seed')}`, ...left(done / total), counted(steps, 'step')];
   });
   const onTally = (tally: Tally): void => {
@@ -247,8 +248,10 @@ function storyText({ failure, command, explorer, account }: Story, colors: Color
 }
 
 function claim({ verdict, tallies, complete, requiresCoverage, requiresPairs }: SimulationResult): string {
-  const [steps, seeds] = [sumOf(tallies, (t) => t.steps), sumOf(tallies, (t) => t.seeds)];
-  const [validated, failed] = [sumOf(tallies, (t) => t.validated), sumOf(tallies, (t) => t.failures.length)];
+  const steps = sumOf(tallies, (t) => t.steps);
+  const seeds = sumOf(tallies, (t) => t.seeds);
+  const validated = sumOf(tallies, (t) => t.validated);
+  const failed = sumOf(tallies, (t) => t.failures.length);
   const bounds = `${counted(steps, 'step')} of ${tallies.map((t) => t.protocol).join(', ')} over ${counted(seeds, 'seed')}`;
   const missed = tallies.flatMap((t) => (unreached(t).length === 0 ? [] : [`${t.protocol} never reached ${unreached(t).join(', ')}`]));
   const apart = requiresPairs ? missingPairs(tallies) : [];

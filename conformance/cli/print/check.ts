@@ -68,7 +68,8 @@ export function reasonLines(reason: Reason, property: Loc | undefined, columns: 
     const to = n === loc.endLine ? loc.endCol - 1 : line.length;
     // A line that is too long first loses the text before the expression, and then the text after it.
     const start = line.length <= room ? 0 : Math.min(from, Math.max(0, to - room + 6));
-    const [before, after] = [`${start > 0 ? '...' : ''}${line.slice(start, from)}`, line.slice(to)];
+    const before = `${start > 0 ? '...' : ''}${line.slice(start, from)}`;
+    const after = line.slice(to);
     const part = truncate(line.slice(from, to), room - before.length);
     const rest = room - before.length - part.length;
     const text = `${before}${colors.red(part)}${rest > 3 ? truncate(after, rest) : ''}`;

@@ -103,7 +103,8 @@ function leftOutText(task: Task): string {
 
 /** A table of guards for each protocol with missing coverage, or for all if `tables` is set. The other protocols get one line each. */
 function coverageText({ coverage = [] }: ConformReport, colors: Colors, tables: boolean): string {
-  const [seen, missed] = [coverage.filter((c) => c.full && !tables), coverage.filter((c) => !c.full || tables)];
+  const seen = coverage.filter((c) => c.full && !tables);
+  const missed = coverage.filter((c) => !c.full || tables);
   const lines = seen.map((c) => coverageLine(c.actions, c.protocol, colors)).join('\n');
   return [...missed.map((c) => protocolTable(c, colors)), lines].filter((part) => part !== '').join('\n\n');
 }

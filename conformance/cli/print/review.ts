@@ -311,7 +311,8 @@ function outcomeText(review: Review, colors: Colors): string {
 }
 
 function sizeText(models: readonly ModelReview[], kinds: string = counted(models.length, 'model')): string {
-  const [states, transitions] = [sumOf(models, (m) => m.states), sumOf(models, (m) => m.transitions)];
+  const states = sumOf(models, (m) => m.states);
+  const transitions = sumOf(models, (m) => m.transitions);
   return `${kinds}, ${counted(states, 'state')}, ${counted(transitions, 'transition')}`;
 }
 

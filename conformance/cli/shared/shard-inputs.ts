@@ -47,7 +47,8 @@ export async function readByCode(cwd: string, path: string): Promise<Read> {
   const entry = resolve(cwd, path);
   if (entry.endsWith('.json') || !isRegularFile(entry)) return { files: [entry], unknown: [] };
   const locate = await resolverFor(dirname(entry), orUndefined(() => readTsconfig(dirname(entry)))?.path);
-  const [own, others] = [new Set([entry]), new Set<string>()];
+  const own = new Set([entry]);
+  const others = new Set<string>();
   for (const file of own)
     for (const [, keyword, specifier = ''] of readTextFile(file).matchAll(IMPORT)) {
       const found = locate(specifier, file, keyword === 'require');

@@ -167,7 +167,8 @@ function momentsOf<S, O, R>(
 } {
   const asked = [...history].sort((a, b) => a.asked - b.asked);
   const answered = history.flatMap((o) => (o.answer === undefined ? [] : [{ o, at: o.answer.at }])).sort((a, b) => a.at - b.at);
-  const [moments, lost]: [Moment<O, R>[], Item<O, R>[]] = [[], []];
+  const moments: Moment<O, R>[] = [];
+  const lost: Item<O, R>[] = [];
   const open = new Map<Operation<O, R>, Item<O, R>>();
   const free: bigint[] = [];
   const twins = new Map<string, Item<O, R>>();
@@ -248,7 +249,8 @@ class Search<S, O, R> {
       this.expand(frame);
     }
     const { moment, at } = this.furthest;
-    const [order, configurations] = [orderOf(at), this.visited.count];
+    const order = orderOf(at);
+    const configurations = this.visited.count;
     if (moment === this.moments.length) return { verdict: 'linearizable', order, configurations };
     const { answered, open } = this.moments[moment] ?? { open: [] };
     const others = open.filter((item) => item !== answered && (at.open & item.bit) === 0n);
@@ -258,7 +260,8 @@ class Search<S, O, R> {
 
   /** One step of the search. It first tries to order the answered operation next, and then tries other operations before it. */
   private expand(frame: Frame<S, O, R>): void {
-    const [at, moment] = [frame.queue[frame.next], this.moments[frame.moment]];
+    const at = frame.queue[frame.next];
+    const moment = this.moments[frame.moment];
     if (at === undefined || moment === undefined) {
       this.stack.pop();
       return;

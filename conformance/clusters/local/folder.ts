@@ -81,7 +81,9 @@ function membershipIn(x: unknown, nodes: number): Membership {
   const { index, list, peek, text } = read;
   const names = (field: string): readonly string[] => list(text)(peek(x, field)) ?? [];
   const now = names('names');
-  const [joining, leaving, fresh] = [names('joining'), names('leaving'), names('fresh')];
+  const joining = names('joining');
+  const leaving = names('leaving');
+  const fresh = names('fresh');
   return {
     names: now.length === nodes ? now : Array.from({ length: nodes }, nameOf),
     count: index(peek(x, 'count')) ?? nodes,

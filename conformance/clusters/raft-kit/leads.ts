@@ -138,7 +138,8 @@ function factOf({ before, after, replicated }: Event, views: readonly View[]): s
 
 /** How one log relates to another. */
 function relation(one: View, other: View): string {
-  const [a, b] = [one.log, other.log];
+  const a = one.log;
+  const b = other.log;
   if (!isFork(one, other)) return a.length === b.length ? 'equal' : a.length > b.length ? 'ahead' : 'behind';
   return (a.at(-1)?.term ?? 0) > (b.at(-1)?.term ?? 0) ? 'newer fork' : 'older fork';
 }

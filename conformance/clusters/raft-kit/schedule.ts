@@ -111,7 +111,8 @@ function parseStep(text: string, names: readonly string[]): Step {
   const [, from = '', to = '', number] = /^deliver (\w+) ?> ?(\w+) ([1-9]\d*)$/.exec(plain) ?? [];
   if (names.includes(from) && names.includes(to)) return { type: 'deliver', from, node: to, number: Number(number), hold, after };
   const [, word, node = '', other = ''] = /^(\w+) (\w+)(?: (\w+))?$/.exec(plain) ?? [];
-  const [ofOne, ofTwo] = [OF_ONE_NODE.find((type) => type === word), OF_TWO_NODES.find((type) => type === word)];
+  const ofOne = OF_ONE_NODE.find((type) => type === word);
+  const ofTwo = OF_TWO_NODES.find((type) => type === word);
   if (ofOne && names.includes(node) && other === '') return { type: ofOne, node, hold, after };
   if (ofTwo && names.includes(node) && names.includes(other)) return { type: ofTwo, node, other, hold };
   throw usageError(

@@ -161,7 +161,8 @@ export function allMembers(cluster: Cluster, group: number, test: (group: Group,
   const [leader] = leadersOf(cluster.machines, group);
   if (leader === undefined) return false;
   return membersOf(leader).every((name) => {
-    const [own, node] = [groupAt(cluster, name, group), cluster.machines.process(name)];
+    const own = groupAt(cluster, name, group);
+    const node = cluster.machines.process(name);
     return own !== undefined && node !== undefined && test(own, node, leader);
   });
 }

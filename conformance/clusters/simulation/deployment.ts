@@ -178,7 +178,8 @@ export class Deployment {
   private drawSettings(): Pick<Installed, 'settings' | 'hasDigests'> {
     const { cluster, random } = this;
     const { server, leaseReads, operations } = cluster.mix;
-    const [isOwn, mixesLeases] = [operations.includes('settings'), operations.includes('mixed-leases')];
+    const isOwn = operations.includes('settings');
+    const mixesLeases = operations.includes('mixed-leases');
     const election = server.election * (mixesLeases || (isOwn && !leaseReads) ? random.pick([1, 1, 1.5, 2]) : 1);
     const tuning = isOwn ? tuningOf(server.election, random) : server;
     return {

@@ -121,7 +121,8 @@ export class Members implements Workload {
     const { machines, watch, say } = this.cluster;
     const address = this.addresses?.of(j) ?? j;
     this.at(anyOf(machines.names, this.random) ?? '', async (member) => {
-      const [options, since] = [{ timeout: this.random.between(100, 1000) }, watch.configurationsOf(0).length - 1];
+      const options = { timeout: this.random.between(100, 1000) };
+      const since = watch.configurationsOf(0).length - 1;
       say(`${member.name} is asked for the change ${type} ${j}`);
       try {
         if (type === 'TransferLeadership') return await member.transferLeadership(j, options);

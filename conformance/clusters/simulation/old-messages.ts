@@ -61,7 +61,8 @@ export class OldMessages {
     return (to, envelopes) => {
       const { machines } = this.cluster;
       if (this.isOver) return send(to, envelopes);
-      const [link, isCut] = [this.link(self, to), machines.network.isCut(self, to)];
+      const link = this.link(self, to);
+      const isCut = machines.network.isCut(self, to);
       if (replay > 0) for (const e of envelopes) this.leaves(link, e, isCut);
       if (!isCut && link.held !== undefined && machines.now < link.held.until) link.held.envelopes.push(...envelopes);
       else send(to, envelopes);
@@ -111,7 +112,8 @@ export class OldMessages {
     const { replay } = this.cluster.mix.messages;
     const body = bodyOf(e);
     if (body === undefined) return;
-    const [type, back] = [String(read.peek(body, 'type')), this.link(link.to, link.from)];
+    const type = String(read.peek(body, 'type'));
+    const back = this.link(link.to, link.from);
     const kept = link.sent.get(type) ?? [];
     // Rare requests, such as those for votes, get more than their share.
     const share = kept.length < RARE ? 2 * replay : replay / 8;

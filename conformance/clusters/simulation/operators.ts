@@ -15,7 +15,8 @@ const HANDOVER_MS = 150;
 
 /** Returns a test for the end of a handover that begins now. */
 export function hasHandedOver({ machines, watch }: Cluster): () => boolean {
-  const [{ elections }, isLate] = [watch, machines.hasPassed(HANDOVER_MS)];
+  const { elections } = watch;
+  const isLate = machines.hasPassed(HANDOVER_MS);
   return () => watch.elections > elections || isLate();
 }
 

@@ -17,9 +17,11 @@ export class Progress {
   /** Call it after each event of a server. Only the first group is observed. */
   handled(name: string): void {
     const { machines, overlaps, watch } = this.cluster;
-    const [node, group] = [machines.process(name), groupAt(this.cluster, name, 0)];
+    const node = machines.process(name);
+    const group = groupAt(this.cluster, name, 0);
     if (node === undefined || group === undefined) return;
-    const [before, after] = [this.views.get(node), group.loop.view];
+    const before = this.views.get(node);
+    const after = group.loop.view;
     if (before === after) return;
     this.views.set(node, after);
     if (before === undefined) return;
@@ -41,7 +43,8 @@ export class Progress {
     const { cluster, removed } = this;
     const gained = (a: View, b: View): readonly string[] =>
       membersOf(b).filter((name) => !(b.voters.includes(name) ? a.voters : membersOf(a)).includes(name));
-    const [added, gone] = [gained(before, after), gained(after, before)];
+    const added = gained(before, after);
+    const gone = gained(after, before);
     const hasSpread = (): boolean =>
       allMembers(cluster, 0, ({ loop: { view } }, _, { voters }) => view.commit >= after.last && `${electors(view)}` === `${voters}`);
     if (added.length + gone.length > 1) cluster.overlaps.begin('replace', hasSpread);

@@ -227,7 +227,8 @@ export function addTally(totals: Map<string, Tally>, tally: Tally): void {
 export function mergeResults(results: readonly SimulationResult[], command: string): SimulationResult {
   const totals = new Map<string, Tally>();
   for (const tally of results.flatMap((one) => one.tallies)) addTally(totals, tally);
-  const [tallies, complete] = [[...totals.values()], results.every((one) => one.complete)];
+  const tallies = [...totals.values()];
+  const complete = results.every((one) => one.complete);
   const stories = results.flatMap(({ story }) => story ?? []);
   const story = stories.find(({ failure }) => failure.kind === 'safety') ?? stories[0];
   const seconds = Math.max(...results.map((one) => one.seconds));

@@ -346,7 +346,8 @@ function parserError(lines: readonly string[], texts: Texts): readonly [message:
 
 /** Loads the model with our own engine, to get variable order and formula names. Returns `undefined` if that fails, although TLC may still accept the model. */
 export async function ownModel(question: Question): Promise<Model | undefined> {
-  const [specSource, configSource] = [sourceOf(question.spec), sourceOf(question.config)];
+  const specSource = sourceOf(question.spec);
+  const configSource = sourceOf(question.config);
   if (specSource === undefined || configSource === undefined) return undefined;
   return orUndefined(() => loadModel(specSource, configSource, moduleReader(question)));
 }

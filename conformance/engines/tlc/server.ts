@@ -164,7 +164,9 @@ class ServerOutput {
       const why = /Port already in use: \d+/.exec(problem.text)?.[0].concat('; choose another with --port') ?? problem.text.trim();
       throw new EngineFailure('tlc', `TLC's server failed: ${why}`, tail);
     }
-    const [joined, lost, repeated] = [this.count(CODE.workerJoined), this.count(CODE.workerLost), this.count(CODE.blockRepeated)];
+    const joined = this.count(CODE.workerJoined);
+    const lost = this.count(CODE.workerLost);
+    const repeated = this.count(CODE.blockRepeated);
     // The server is killed after its last message, possibly in the middle of its goodbye.
     const garbled = transcript.finished || ended.cut !== undefined ? this.reader.failure : this.reader.close();
     return { transcript, garbled, ended, tail, violated, joined, lost, blocks, repeated };

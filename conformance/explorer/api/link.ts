@@ -124,7 +124,8 @@ function subjectOf(data: unknown): Subject {
   };
   const filesIn = (listed: unknown): readonly TextFile[] =>
     Array.isArray(listed) ? listed.map((file: unknown) => ({ path: text(file, 'path'), text: text(file, 'text') })) : [];
-  const [files, committed] = [filesIn(member(data, 'files')), filesIn(member(data, 'committed'))];
+  const files = filesIn(member(data, 'files'));
+  const committed = filesIn(member(data, 'committed'));
   if (member(data, 'kind') === 'logs') return { kind: 'logs', files };
   return { kind: 'spec', module: text(data, 'module'), config: text(data, 'config'), files, ...(committed.length > 0 && { committed }) };
 }

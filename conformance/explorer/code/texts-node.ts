@@ -84,7 +84,8 @@ function listingOf(ts: Compiler, path: string, text: string): { readonly guards:
     for (const inner of body?.statements ?? []) {
       if (ts.isIfStatement(inner) && inner.elseStatement === undefined && inner.thenStatement.getText() === 'return undefined;') {
         const { expression } = inner;
-        const [line, endLine] = [lineOf(inner.getStart()), lineOf(inner.end)];
+        const line = lineOf(inner.getStart());
+        const endLine = lineOf(inner.end);
         guards.push({ within, line, endLine, text: inner.getText().replace(/\s+/g, ' '), at: expression.getStart(), end: expression.end });
       } else if (ts.isReturnStatement(inner) && inner.expression !== undefined && ts.isCallExpression(inner.expression))
         ends[within] = [...(ends[within] ?? []), inner.expression.expression.getText()];

@@ -7,7 +7,8 @@ import { effectsOf, sentIn } from './step.ts';
 
 /** Whether the voter's log allows it to vote for the candidate. */
 function mayVoteFor(voter: ServerScene, candidate: ServerScene): boolean {
-  const [own, other] = [voter.log.at(-1), candidate.log.at(-1)];
+  const own = voter.log.at(-1);
+  const other = candidate.log.at(-1);
   if (own === undefined) return (voter.snapshot ?? 0) === 0;
   return other !== undefined && ((other.term ?? 0) - (own.term ?? 0) || other.index - own.index) >= 0;
 }

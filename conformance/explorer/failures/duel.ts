@@ -8,13 +8,15 @@ const isAcceptor = ({ role }: ServerScene): boolean => role === 'Acceptor';
 
 /** The server that raised its ballot in the step to a state. */
 function raiser(moment: Moment): ServerScene | undefined {
-  const [was, is] = [serverIn(moment.before(), moment.actor ?? ''), serverIn(moment, moment.actor ?? '')];
+  const was = serverIn(moment.before(), moment.actor ?? '');
+  const is = serverIn(moment, moment.actor ?? '');
   return (is?.term ?? -1) > (was?.term ?? -1) ? is : undefined;
 }
 
 /** The proposal of the step to a state, if every acceptor has already promised a higher ballot. */
 function rejected(moment: Moment): EntryScene | undefined {
-  const [was, is] = [serverIn(moment.before(), moment.actor ?? ''), serverIn(moment, moment.actor ?? '')];
+  const was = serverIn(moment.before(), moment.actor ?? '');
+  const is = serverIn(moment, moment.actor ?? '');
   const proposal = is?.log.find((entry) => entry.label === 'proposed' && was !== undefined && !holds(was, entry));
   const isLate = moment.scene.servers.filter(isAcceptor).every(({ term = -1 }) => term > (proposal?.term ?? 0));
   return isLate ? proposal : undefined;

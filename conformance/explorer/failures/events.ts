@@ -36,7 +36,8 @@ const depthOf = (moment: Moment | undefined): number => (moment === undefined ? 
 
 /** Whether the server made a new member list in the step, which no log entry shows. */
 function changesMembers(step: Moment, name: string): boolean {
-  const [was, is] = [serverIn(step.before(), name), serverIn(step, name)];
+  const was = serverIn(step.before(), name);
+  const is = serverIn(step, name);
   if (was === undefined || is === undefined || step.actor !== name || !leads(was) || !leads(is)) return false;
   if (was.voters === undefined || is.voters === undefined) return false;
   return was.voters.join() !== is.voters.join() && was.log.length === is.log.length;

@@ -178,7 +178,8 @@ export const committedTwice: Explain = (now) =>
             : [wronglyCommitted(server.name, own)];
         }),
       );
-      const [a, b] = [captionOf(scene, first), captionOf(scene, second)];
+      const a = captionOf(scene, first);
+      const b = captionOf(scene, second);
       const which = a === b ? `, from terms ${first.term} and ${second.term}` : `: ${a} and ${b}`;
       const notes = inOrder(now, [...commitOf(now, first), ...commitOf(now, second)]);
       return {

@@ -47,7 +47,8 @@ const idOf = ([label, value]: Part): string => label ?? tlaText(value);
 export function difference(before: Value | undefined, after: Value): Changed {
   if (before === undefined || tlaText(before) === tlaText(after)) return { kind: 'same', value: after };
   if (before.kind === 'atom' || after.kind === 'atom' || before.kind !== after.kind) return { kind: 'replaced', before, after };
-  const [old, now] = [partsOf(before), partsOf(after)];
+  const old = partsOf(before);
+  const now = partsOf(after);
   // Records with different fields are unrelated, such as two kinds of message.
   if (after.kind === 'record' && old.map(idOf).join() !== now.map(idOf).join()) return { kind: 'replaced', before, after };
   const was = new Map(old.map((part) => [idOf(part), part[1]]));

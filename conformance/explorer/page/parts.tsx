@@ -57,9 +57,11 @@ export function Dialog({ title, children, onClose }: Props): JSX.Element {
 export function revealInPanel(element: HTMLElement | null): void {
   const panel = element?.closest('.scroll');
   if (element === null || !panel) return;
-  const [inner, outer] = [element.getBoundingClientRect(), panel.getBoundingClientRect()];
+  const inner = element.getBoundingClientRect();
+  const outer = panel.getBoundingClientRect();
   // The margin keeps the element clear of a sticky header.
-  const [top, bottom] = [inner.top - inner.height, inner.bottom + inner.height];
+  const top = inner.top - inner.height;
+  const bottom = inner.bottom + inner.height;
   panel.scrollTop += top < outer.top ? top - outer.top : Math.max(0, bottom - outer.bottom);
 }
 

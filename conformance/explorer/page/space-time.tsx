@@ -42,7 +42,8 @@ function eventsOf(all: readonly (View | undefined)[], trail: Trail, servers: rea
     const step = before?.steps[trail.path.steps[first + row - 1] ?? -1];
     if (step === undefined) return { label: '…', parameters: '', lane: undefined, sent: undefined, violates };
     const message = before?.scene?.messages.find((m) => m.id === step.message);
-    const [from, to] = [laneOf(message?.from), laneOf(step.server ?? message?.to)];
+    const from = laneOf(message?.from);
+    const to = laneOf(step.server ?? message?.to);
     const start = sent.get(message?.id ?? '');
     const named = step.inner ?? step;
     return {

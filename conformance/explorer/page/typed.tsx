@@ -19,7 +19,8 @@ interface Props {
 
 function subjectOf(typed: Text): SpecSubject {
   const name = moduleName(typed);
-  const [module, config] = [`${name}.tla`, `${name}.cfg`];
+  const module = `${name}.tla`;
+  const config = `${name}.cfg`;
   const files = [
     { path: module, text: typed.module },
     { path: config, text: typed.config },

@@ -389,7 +389,8 @@ function messageOf(item: Value, names: readonly string[]): Scene['messages'] {
     const found = item.fields.find(([name]) => fields.includes(name.toLowerCase()));
     return found !== undefined && names.includes(plainText(found[1])) ? plainText(found[1]) : undefined;
   };
-  const [from, to] = [end(FROM), end(TO)];
+  const from = end(FROM);
+  const to = end(TO);
   if (from === undefined || to === undefined) return [];
   const type = plainText(at(item, 'type') ?? at(item, 'mtype') ?? at(item, 'kind'));
   const fields = item.fields.map(([name, value]) => [name, plainText(value)] as const);

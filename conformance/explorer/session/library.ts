@@ -64,7 +64,8 @@ async function openModel(texts: Texts, code: Texts, subject: Extract<Subject, { 
   const files = filesOf(texts, protocol, base);
   const isCorrect = subject.mutant === CORRECT;
   const mutant = subject.mutant === undefined || isCorrect ? undefined : mutantOf(protocol, subject.mutant);
-  const [spec, config] = [sourceOf(texts, files.spec), sourceOf(texts, files.config)];
+  const spec = sourceOf(texts, files.spec);
+  const config = sourceOf(texts, files.config);
   const source = { ...config, text: adapt(config.text) };
   const read = readerOf(texts, librariesOf(texts, files.spec));
   const module = loadModule(spec, read);
@@ -125,7 +126,8 @@ function openLogs(
   if (path === undefined || picture === undefined)
     throw new Error(`These are logs of ${name}; the page reads those of ${Object.keys(traceSpecifications).join(', ')}`);
   const { title, binding } = protocolOf(name);
-  const [spec, config] = [sourceOf(texts, path), sourceOf(texts, path.replace(/tla$/, 'cfg'))];
+  const spec = sourceOf(texts, path);
+  const config = sourceOf(texts, path.replace(/tla$/, 'cfg'));
   const behaviour = behaviourOf(subject.files, { spec, config, read: readerOf(texts, librariesOf(texts, path)) }, progress);
   const variant = new Variant(code, name, undefined);
   const placeOf = (action: string): Place | undefined => {

@@ -45,7 +45,8 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   const { divergence } = result;
   if (divergence === undefined) return findingOf(result);
   const constant = constantReader(model);
-  const [mutant, original] = [subject.mutant.code(constant), subject.original.code(constant)];
+  const mutant = subject.mutant.code(constant);
+  const original = subject.original.code(constant);
   const way = divergence.path.map(({ values }) => values);
   const found = { ...findingOf(result), way };
   // If the initial states differ, there is no state of the code to start from.

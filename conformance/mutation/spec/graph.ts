@@ -234,7 +234,8 @@ function isEqual(a: ReadonlySet<number>, b: ReadonlySet<number>): boolean {
 function differenceOf({ old, now, kept }: Sides, self: number | undefined): Difference | undefined {
   const onlyIn = (one: Targets, other: Targets): number | undefined =>
     [...one.found].find((to) => to !== self && !other.found.has(to) && !kept.found.has(to));
-  const [extra, missing] = [onlyIn(now, old), onlyIn(old, now)];
+  const extra = onlyIn(now, old);
+  const missing = onlyIn(old, now);
   if (extra !== undefined) return { only: 'mutant', to: extra };
   return missing === undefined ? undefined : { only: 'original', to: missing };
 }

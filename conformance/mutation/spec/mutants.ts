@@ -111,7 +111,8 @@ function withActions(model: Model, definitionOf: DefinitionOf, mutated: Rewriter
 
 /** Each instance of a module has its own copy of an expression. A mutant changes all copies, as an edit of the text would. */
 function isSame(a: X, b: X): boolean {
-  const [p, q] = [a.loc, b.loc];
+  const p = a.loc;
+  const q = b.loc;
   const isThere = p.line === q.line && p.col === q.col && p.endLine === q.endLine && p.endCol === q.endCol;
   return isThere && p.source.path === q.source.path && a.k === b.k && (a.k !== 'prim' || b.k !== 'prim' || a.op === b.op);
 }

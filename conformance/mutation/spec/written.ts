@@ -17,7 +17,8 @@ export function operandPlaces({ loc, args }: { readonly loc: Loc; readonly args:
     .split('\n')
     .flatMap((text, n) =>
       [...text.matchAll(/\/\\|\\[a-z]+|\w+\s*::|(\w[\w!]*)/g)].flatMap(({ 1: name, index }): readonly Loc[] => {
-        const [line, col] = [loc.line + n, index + (n === 0 ? loc.col : 1)];
+        const line = loc.line + n;
+        const col = index + (n === 0 ? loc.col : 1);
         return name === undefined ? [] : [{ source: loc.source, line, col, endLine: line, endCol: col + name.length }];
       }),
     )

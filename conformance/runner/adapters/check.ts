@@ -65,7 +65,8 @@ function* inStages(program: Program, binding: LiveBinding, options: LiveCheck): 
   const stage = { ...options, exportAs: undefined, single: single.live };
   const { result, live } = yield* checked(program, { ...binding, live: races }, stage, [], 0);
   if (result.verdict !== 'identical' || result.live === undefined || single.result.live === undefined) return { result, paths: undefined };
-  const [first, second] = [single.result.live, result.live];
+  const first = single.result.live;
+  const second = result.live;
   const unproved = [...new Set([live, single.live].flatMap((one) => reasonsOf(one)))].join(', and ');
   const summary: LiveSummary = {
     ...second,

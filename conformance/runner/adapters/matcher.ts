@@ -65,7 +65,8 @@ export function partOf(heap: Heap, x: Json | undefined, f: number, key: number):
 /** True for a function over 0..n-1. Only the ends are tested, because a domain is sorted. */
 function isFromZero(heap: Heap, f: number): boolean {
   if (heap.kind(f) !== K_FN) return false;
-  const [domain, last] = [heap.domain(f), heap.fnSize(f) - 1];
+  const domain = heap.domain(f);
+  const last = heap.fnSize(f) - 1;
   return scalarOf(heap, heap.elem(domain, 0)) === 0 && scalarOf(heap, heap.elem(domain, last)) === last;
 }
 

@@ -127,7 +127,8 @@ export class CodeHash {
   moved(from: unknown, key: CodeKey, to: unknown): CodeKey {
     if (from === to) return key;
     if (!isRecord(from) || !isRecord(to) || hasJson(to) || hasJson(from)) return this.of(to);
-    const [before, after] = [asRecord(from), asRecord(to)];
+    const before = asRecord(from);
+    const after = asRecord(to);
     const names = Object.keys(before);
     let n = 0;
     this.start(key);
@@ -149,7 +150,8 @@ export class CodeHash {
    */
   changedIn(state: unknown, key: DataKey, fields: object): string | undefined {
     if (!isObject(state) || this.stillHas(state, key)) return undefined;
-    const [before, after] = [asRecord(fields), asRecord(state)];
+    const before = asRecord(fields);
+    const after = asRecord(state);
     return (
       Object.keys({ ...before, ...after }).find((name) => !Object.is(before[name], after[name])) ?? this.stalePath(state).replace(/^\./, '')
     );
@@ -317,7 +319,8 @@ export function mix(h: number, k: number): number {
 }
 
 function hashText(text: string): readonly [number, number] {
-  let [a, b] = [0x811c9dc5, 0x9747b28c];
+  let a = 0x811c9dc5;
+  let b = 0x9747b28c;
   for (let i = 0; i < text.length; i++) {
     const c = text.charCodeAt(i);
     a = mix(a, c);

@@ -54,7 +54,13 @@ const STATES_PER_COPY = 128;
 const LAST_COPIES = 8;
 
 /** The words that are stored for each entry. `FORMS` counts the further forms of a key, and `OFFERED` is the last level to offer one. */
-const [FORM_A, FORM_B, STEPS, CHOICE, FORMS, OFFERED, WORDS] = [0, 1, 2, 3, 4, 5, 6];
+const FORM_A = 0;
+const FORM_B = 1;
+const STEPS = 2;
+const CHOICE = 3;
+const FORMS = 4;
+const OFFERED = 5;
+const WORDS = 6;
 
 /** A uniform sample of the items that it is offered. */
 class Reservoir<T> {
@@ -241,7 +247,8 @@ export class Reached<N extends Keyed> {
 
 /** Hashes a step by its label and the key of its target. A step that changes no data counts as a refusal. */
 export function stepHash(from: Keyed, label: number, to: Keyed): number {
-  const [a, b] = [pairA(to), pairB(to)];
+  const a = pairA(to);
+  const b = pairB(to);
   return a === pairA(from) && b === pairB(from) ? 0 : mix(a + label, b);
 }
 

@@ -172,7 +172,8 @@ function commentLines(source: Source): readonly CommentLine[] {
       const part = whole.slice(from, to);
       const start = part.search(/[^\s*]|$/);
       const text = part.slice(start).replace(/(?<![\s*])[\s*]+$/, '');
-      const [line, col] = [index + 1, from + start + 1];
+      const line = index + 1;
+      const col = from + start + 1;
       if (text !== '') found.push({ text, loc: { source, line, col, endLine: line, endCol: col + text.length } });
     };
     let from = 0;

@@ -173,7 +173,8 @@ function suggested(module: ResolvedModule): readonly string[] {
     return module.definitions.find((op) => pattern.test(op.name) && fits(op))?.name;
   };
   const spec = find(3, 'Spec', /spec/i);
-  const [init, next] = [find(1, 'Init', /init/i), find(2, 'Next', /next/i)];
+  const init = find(1, 'Init', /init/i);
+  const next = find(2, 'Next', /next/i);
   const invariant = find(1, 'TypeOK', /^type|inv(ariant)?$/i);
   const initAndNext = init === undefined || next === undefined ? [] : ['--init', init, '--next', next];
   const behaviour = spec === undefined ? initAndNext : ['--spec', spec];

@@ -66,7 +66,8 @@ export function countsOf({ generated, distinct, depth, trace }: Answer): Counts 
 /** One sentence on the counts that differ from the recorded ones, or undefined if none does. */
 export function wrongCounts(recorded: Counts, found: Counts): string | undefined {
   const differences = COUNTS.flatMap((key) => {
-    const [was, is] = [recorded[key], found[key]];
+    const was = recorded[key];
+    const is = found[key];
     return was === undefined || was === is
       ? []
       : [`${key} is ${is === undefined ? 'missing' : grouped(is)}, but the manifest has ${grouped(was)}`];

@@ -113,7 +113,8 @@ export class PlainReplay {
     this.trace = trace;
     this.setting = setting;
     const { states, loop } = trace;
-    const [first, back] = [states[0], states[loop ?? -1]];
+    const first = states[0];
+    const back = states[loop ?? -1];
     this.targets = back === undefined ? states : [...states, { ...back, action: undefined, picks: {} }];
     this.variables = Object.keys(first?.variables ?? {});
     this.omissions = declared === undefined ? new Omissions(trace, file.name) : undefined;

@@ -25,7 +25,8 @@ export function stateDifferences(
   right: readonly number[],
 ): readonly Difference[] {
   return variables.flatMap((name, v) => {
-    const [a, b] = [left[v], right[v]];
+    const a = left[v];
+    const b = right[v];
     return a === undefined || b === undefined ? [] : differences(heap, name, a, b);
   });
 }
@@ -59,7 +60,8 @@ function collectEntries(heap: Heap, path: string, left: number, right: number, o
   const after = new Map(functionEntries(heap, right));
   for (const key of new Set([...before.keys(), ...after.keys()])) {
     const entry = path + selectorText(heap, key, heap.kind(left) === K_REC);
-    const [a, b] = [before.get(key), after.get(key)];
+    const a = before.get(key);
+    const b = after.get(key);
     if (a !== undefined && b !== undefined) collect(heap, entry, a, b, out);
     else out.push({ path: entry, left: a, right: b, element: false });
   }

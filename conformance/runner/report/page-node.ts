@@ -301,7 +301,8 @@ function diagram(way: SpaceTime): Html {
 <line class="axis" x1="${lanes[i] ?? 0}" x2="${lanes[i] ?? 0}" y1="20" y2="${height}"/>`,
   );
   const arrows = way.messages.map(({ from, to, text }) => {
-    const [a, b] = [rows[from], rows[to]];
+    const a = rows[from];
+    const b = rows[to];
     if (a === undefined || b === undefined) return NOTHING;
     return html`<line class="stroke" marker-end="url(#head)" x1="${x(steps[from])}" y1="${a.y}" x2="${x(steps[to])}" y2="${b.y}"><title>${text}</title></line>
 `;

@@ -93,7 +93,8 @@ function sequenceText(model: ReportModel, divergence: Divergence, style: ReportS
   const answer = (i: number): string => (i < at ? 'yes' : i === at ? 'no' : '');
   const lines = steps.map((step, i) => `${String(i + 1).padStart(3)}  ${step.padEnd(width)}  ${answer(i)}`.trimEnd());
   const parts = [style.label('Can the specification take these steps?'), ...lines];
-  const [before, after] = [path.at(-1)?.values, reached[0]];
+  const before = path.at(-1)?.values;
+  const after = reached[0];
   if (at > 0 && before !== undefined && after !== undefined) {
     const several = reached.length > 1 ? `, to one of ${reached.length} states` : '';
     const taken = at === 1 ? 'the first step' : `the first ${at} steps`;

@@ -44,7 +44,8 @@ export class Checks {
   }
 
   atStep(before: State, after: State): Violated | undefined {
-    const [from, to] = [{ values: before }, { values: after }];
+    const from = { values: before };
+    const to = { values: after };
     const properties = this.current();
     return named(properties.violated('step', from, to, false) ?? properties.violated('state', from, to, false));
   }

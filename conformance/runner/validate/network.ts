@@ -160,7 +160,8 @@ const BITS_PER_KEY = 4;
 
 /** Returns a 52-bit hash. */
 function hashOfText(text: string): number {
-  let [a, b] = [0x811c9dc5, 0x3c6ef372];
+  let a = 0x811c9dc5;
+  let b = 0x3c6ef372;
   for (let i = 0; i < text.length; i++) {
     const c = text.charCodeAt(i);
     a = Math.imul(a ^ c, 0x01000193);

@@ -118,7 +118,8 @@ export class Comparer<S, A extends Tagged> {
     const path: Pair<S>[] = [];
     let isBroken = false;
     for (const [at, state] of states.entries()) {
-      const [action, key] = [actions[at - 1], sides.hash.keyOf(state)];
+      const action = actions[at - 1];
+      const key = sides.hash.keyOf(state);
       const step = action && comparison.successors.find((c) => `${c.keyA},${c.keyB}` === key && moves.of(c.action) === moves.of(action));
       isBroken ||= at > 0 && step === undefined;
       const found = this.compareAgain(() => step ?? sides.pair(state));

@@ -24,7 +24,8 @@ export interface RunOptions<S> extends Omit<FarRuns, 'count'> {
 const WEIGHTS: readonly number[] = [256, 256, 256, 16];
 const RARE_WEIGHTS: readonly number[] = [1, 2, 8];
 /** The weight of a kind of message is multiplied by the first factor if one of them is new, and otherwise by the second. */
-const [NEW_MESSAGE, OLD_MESSAGE] = [4, 1 / 8];
+const NEW_MESSAGE = 4;
+const OLD_MESSAGE = 1 / 8;
 /** Each run draws the number of steps for which a message stays in flight. A phase lasts as long, on average. */
 const LIFETIMES: readonly number[] = [30, 60, 120];
 const BURSTS: readonly number[] = [2, 2, 4, 10];

@@ -90,7 +90,8 @@ export class Moves {
 export function hasMoved(from: unknown, to: unknown): boolean {
   if (to === undefined || to === from) return false;
   if (!isObject(from) || !isObject(to) || lengthOf(to) !== undefined) return true;
-  const [before, after] = [asRecord(from), asRecord(to)];
+  const before = asRecord(from);
+  const after = asRecord(to);
   const fields = Object.keys(after);
   return fields.length !== Object.keys(before).length || fields.some((field) => before[field] !== after[field]);
 }

@@ -72,7 +72,8 @@ export class RunShrinker<S, A extends Tagged> {
 
   /** Continues a run with steps like the wanted ones. Returns it if the sides differ in its last state. */
   private failing(start: Run<S, A>, wanted: readonly A[]): Run<S, A> | undefined {
-    const [states, actions] = [[...start.states], [...start.actions]];
+    const states = [...start.states];
+    const actions = [...start.actions];
     let state = states.at(-1);
     if (state === undefined) return undefined;
     for (const like of wanted) {

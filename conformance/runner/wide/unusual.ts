@@ -54,7 +54,8 @@ export class Unusual {
 
   private collect(from: unknown, to: unknown, path: string, depth: number, changes: Set<string>): void {
     if (from === to) return;
-    const [before, after] = [sizeOf(from), sizeOf(to)];
+    const before = sizeOf(from);
+    const after = sizeOf(to);
     if (before !== undefined && after !== undefined) changes.add(`${path} ${roughly(before)} ${roughly(after - before)}`);
     else if (isObject(from) && isObject(to) && depth < DEPTH) {
       for (const [field, value] of Object.entries(to))

@@ -20,7 +20,8 @@ const lineEnds = new WeakMap<object, readonly number[]>();
 export function lineAt(source: { readonly text: string }, at: number): number {
   const ends = lineEnds.get(source) ?? Array.from(source.text.matchAll(/\n/g), ({ index }) => index);
   lineEnds.set(source, ends);
-  let [low, high] = [0, ends.length];
+  let low = 0;
+  let high = ends.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((ends[middle] ?? at) < at) low = middle + 1;

@@ -201,7 +201,8 @@ function decodeMap(context: DecodeContext, node: JsonNode, type: MaybeType): Id 
 
 /** Decodes a variant as a record with a single field named after the tag, as our module Variants represents it. */
 function decodeVariant(context: DecodeContext, { entries }: ObjectNode, type: MaybeType): Id | undefined {
-  const [tag, value] = [entries.get('tag'), entries.get('value')];
+  const tag = entries.get('tag');
+  const value = entries.get('value');
   if (type?.k !== 'variant' || entries.size !== 2 || tag?.kind !== 'string' || value === undefined) return undefined;
   return recordOf(context.heap, new Map([[tag.value, decodeValue(context, value, type.options.get(tag.value))]]));
 }

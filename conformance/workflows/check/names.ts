@@ -20,7 +20,8 @@ export function withInnerNames(answer: Answer, { spec, config, read }: SpecFiles
     return answer;
   const accounts = new Accounts(model, heap);
   const named = (action: ItfAction, from: number, to: number): ItfAction => {
-    const [before, after] = [itf.states[from]?.values, itf.states[to]?.values];
+    const before = itf.states[from]?.values;
+    const after = itf.states[to]?.values;
     const inner = before && after && isVague(action.name) ? accounts.name({ before, after, ...action }) : undefined;
     return inner === undefined ? action : { name: callText(inner.action, inner.parameters), parameters: [] };
   };

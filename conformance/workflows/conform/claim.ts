@@ -18,7 +18,8 @@ export function claim(report: ConformReport, colors: Colors): string {
   const { verdict, models, message } = report;
   const cached = cachedText(models, 'model');
   const bounds = `${cached} ${boundsOf(models)}`.trimStart();
-  const [states, transitions] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
+  const states = total(models, (r) => r.states);
+  const transitions = total(models, (r) => r.transitions);
   if (verdict === 'divergent') {
     const oneWay = models.find((m) => m.result.verdict === 'divergent')?.relation === 'refines';
     const sides = oneWay ? 'The code does not refine the specification' : 'Specification and code differ';
@@ -79,7 +80,8 @@ function kitText({ name, bounds, result: { actions, transitions } }: ModelReport
   const count = (action: string, noun: string): string => counted(actions.get(action) ?? 0, noun);
   const broken = (prefix: string): string =>
     [...actions.keys()].flatMap((action) => (action.startsWith(prefix) ? [`${action} in ${count(action, 'schedule')}`] : [])).join(', ');
-  const [exceptions, unreported] = [broken('accepted '), broken('unreported ').replaceAll('unreported ', '')];
+  const exceptions = broken('accepted ');
+  const unreported = broken('unreported ').replaceAll('unreported ', '');
   const ofLogs = level === 'steps' ? 'Figure 3 or of the rules for steps' : 'Figure 3';
   const rules = kit.hasHiddenLogs ? 'the rules for leaders and applied commands' : ofLogs;
   const long = actions.has('long schedules') ? ` and ${count('long schedules', 'long one')}` : '';
@@ -142,7 +144,8 @@ export function total(models: readonly ModelReport[], f: (r: ModelReport['result
 /** The claim for a group of models that are all compared in the same way. */
 function shownText({ relation, tracesOnly, result: { oneWay, choices } }: ModelReport, models: readonly ModelReport[], task: Task): string {
   const names = namesOf(models);
-  const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
+  const states = total(models, (r) => r.states);
+  const steps = total(models, (r) => r.transitions);
   const composite = relation === 'refines';
   const owed = oneWay === true ? '' : ', and no owed step is skipped';
   const limit = oneWayText(models);

@@ -86,7 +86,8 @@ function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[
 function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   const files = findSpec(cwd, path, options);
   for (const source of [files.spec, files.config]) refusePipe(cwd, source);
-  const [spec, config] = [resolve(cwd, files.spec.path), resolve(cwd, files.config.path)];
+  const spec = resolve(cwd, files.spec.path);
+  const config = resolve(cwd, files.config.path);
   const folder = dirname(spec);
   const features = existsSync(join(folder, 'manifest.json')) ? featuresOf(manifestOf(folder)) : [];
   const libraries = files.libraries.map((library) => resolve(cwd, library));
@@ -122,11 +123,13 @@ const DEFAULT = 60;
 /** The Apalache runs of these sizes in a manifest. Incomplete entries are skipped, because the tests of the manifests report them. */
 function symbolicModels(protocol: string, folder: string, manifest: JsonNode, sizes: readonly string[]): readonly Subject[] {
   return itemsOf(manifest, 'apalache').flatMap((entry) => {
-    const [name, module] = [stringAt(entry, 'name'), stringAt(entry, 'module')];
+    const name = stringAt(entry, 'name');
+    const module = stringAt(entry, 'module');
     const run = runOf(entry);
     if (name === undefined || module === undefined || run === undefined || !sizes.includes(sizeOf(entry))) return [];
     // These runs need no configuration, so its path is only a placeholder.
-    const [spec, config] = [join(folder, `${module}.tla`), join(folder, `${module}.cfg`)];
+    const spec = join(folder, `${module}.tla`);
+    const config = join(folder, `${module}.cfg`);
     return [{ name: `${protocol}/apalache/${name}`, spec, config, libraries: [], run }];
   });
 }

@@ -175,7 +175,8 @@ export function compareGraph(model: Model, graph: StateGraph): GraphComparison {
     const inModel = nodes.filter(({ values }) => within(program, values));
     const theirs = stepsOf(graph, new Map(inModel.map((node) => [node.fingerprint, node])));
     let difference = initialDifference(program, inModel);
-    let [states, steps] = [0, 0];
+    let states = 0;
+    let steps = 0;
     for (const node of inModel) {
       if (difference !== undefined) break;
       states++;
@@ -199,7 +200,8 @@ function initialDifference(program: Program, nodes: readonly Node[]): GraphCompa
 function stepsOf(graph: StateGraph, nodes: ReadonlyMap<string, Node>): ReadonlyMap<Key, ReadonlySet<string>> {
   const steps = new Map<Key, Set<string>>();
   for (const { from, to, action } of graph.edges) {
-    const [source, target] = [nodes.get(from), nodes.get(to)];
+    const source = nodes.get(from);
+    const target = nodes.get(to);
     if (source === undefined || target === undefined) continue;
     steps.set(source.key, (steps.get(source.key) ?? new Set()).add(stepOf(action ?? '', target.key)));
   }

@@ -16,7 +16,8 @@ export function shippedPath(cwd: string, given: string): string | undefined {
 
 /** A module `MyNAME` that extends `MCNAME`, with a copy of a small configuration. Undefined if the manifest has no such model. */
 export function shippedModel(path: string): { readonly spec: Source; readonly config: Source } | undefined {
-  const [folder, name] = [dirname(path), basename(path, '.tla')];
+  const folder = dirname(path);
+  const name = basename(path, '.tla');
   if (!isFile(folder, 'manifest.json')) return undefined;
   const models = entriesOf(manifestOf(folder)).filter(({ module, expected }) => module === `MC${name}` && expected?.verdict === 'ok');
   const small = models.filter(({ size }) => size === 'small');

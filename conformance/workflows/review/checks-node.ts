@@ -173,7 +173,8 @@ function valueText(value: CfgValue): string {
 export function changedChecks(before: Checks, after: Checks): readonly CheckChange[] {
   const found = new Map<string, CheckChange>();
   for (const name of new Set([...before.keys(), ...after.keys()])) {
-    const [old, now] = [before.get(name), after.get(name)];
+    const old = before.get(name);
+    const now = after.get(name);
     const presence = (checks: Checks): ModelChecks['settings'] =>
       new Map(checks.has(name) ? [['model', { value: checks.get(name) === undefined ? 'cannot be loaded' : undefined }]] : []);
     for (const one of old && now ? differences(old.settings, now.settings) : differences(presence(before), presence(after))) {
@@ -186,7 +187,8 @@ export function changedChecks(before: Checks, after: Checks): readonly CheckChan
 
 function differences(before: ModelChecks['settings'], after: ModelChecks['settings']): readonly Omit<CheckChange, 'models'>[] {
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((subject) => {
-    const [old, now] = [before.get(subject), after.get(subject)];
+    const old = before.get(subject);
+    const now = after.get(subject);
     if (old?.value === now?.value && old?.hash === now?.hash && before.has(subject) === after.has(subject)) return [];
     const fate = now === undefined ? 'removed' : 'changed';
     const change = old === undefined ? 'added' : fate;

@@ -206,7 +206,8 @@ class Reader {
   private described(name: string, node: Node, statement: Node): Declaration {
     const { file } = this;
     const lineOf = (position: number): number => file.getLineAndCharacterOfPosition(position).line + 1;
-    const [line, endLine] = [lineOf(statement.getStart(file)), lineOf(statement.end)];
+    const line = lineOf(statement.getStart(file));
+    const endLine = lineOf(statement.end);
     const comment = file.text.slice(statement.pos, statement.getStart(file)).trim();
     const indent = /^[ \t]*/.exec(file.text.slice(file.getPositionOfLineAndCharacter(line - 1, 0)))?.[0] ?? '';
     const text = excerptOf(`${indent}${statement.getText(file)}`.split('\n'));

@@ -20,7 +20,8 @@ export function isSameCode(ts: Compiler, before: Version, after: Version, change
     removeComments: true,
   };
   const isSame = (fileName: string): boolean => {
-    const [old, now] = [before.texts.get(fileName), after.texts.get(fileName)];
+    const old = before.texts.get(fileName);
+    const now = after.texts.get(fileName);
     if (old === undefined || now === undefined) return false;
     const stripped = (text: string): string => ts.transpileModule(text, { fileName, compilerOptions }).outputText;
     return old === now || (/(?<!\.d)\.[cm]?[jt]s$/.test(fileName) && stripped(old) === stripped(now));

@@ -146,7 +146,9 @@ export async function explore<N extends Keyed>(
   };
   for (const n of side.initial(maxStates)) visit(n, undefined, -1);
   const initial = reached.states;
-  let [depth, transitions, done] = [0, 0, 0];
+  let depth = 0;
+  let transitions = 0;
+  let done = 0;
   let isOver = initial > maxStates;
   const expand = (from: Entry<N>): void => {
     const { number: n, kind } = from;
@@ -236,7 +238,8 @@ export function actionOf(label: string): string {
 /** The steps from one state that differ between the versions. Both lists must be sorted and without duplicates. */
 export function differingSteps(left: readonly number[], right: readonly number[]): readonly Omit<Example, 'from'>[] {
   if (isSame(left, right)) return [];
-  const [was, is] = [byLabel(left), byLabel(right)];
+  const was = byLabel(left);
+  const is = byLabel(right);
   const all = [...new Set([...was.keys(), ...is.keys()])].map((label) => ({
     label,
     before: was.get(label) ?? [],
@@ -309,7 +312,8 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
 }
 
 export function differingStarts(old: readonly number[], now: readonly number[]): Comparison['initial'] {
-  const [before, after] = [distinct(old), distinct(now)];
+  const before = distinct(old);
+  const after = distinct(now);
   return isSame(before, after) ? undefined : { before, after };
 }
 

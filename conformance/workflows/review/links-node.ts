@@ -57,7 +57,8 @@ export function reviewLink(of: LinkedModel, now: Target, old?: Target, differenc
     const at = of.isExplored && target !== undefined ? found(target, true, difference) : undefined;
     return at && linkInProtocol(titleOf(now.binding), of.model, undefined, at);
   };
-  const [local, hosted] = [builtIn(now), builtIn(old)];
+  const local = builtIn(now);
+  const hosted = builtIn(old);
   const at = local === undefined || hosted === undefined ? found(now, false, difference) : undefined;
   const withFiles = at && linkWithFiles(of, now, at);
   const argv = (local ?? withFiles)?.argv;

@@ -11,7 +11,8 @@ import { sharedInput, startWatching } from './watch-node.ts';
 export async function work(job: ModelJob, { send, progress, isStopped }: JobContext<JobMessage>): Promise<ModelReview> {
   const seconds = stopwatch();
   if (job.watched !== undefined) await startWatching();
-  const [before, after] = [await bindingOf(job.before, job), await bindingOf(job.after, job)];
+  const before = await bindingOf(job.before, job);
+  const after = await bindingOf(job.after, job);
   if (before === undefined || after === undefined) throw new Error(`internal: there is no binding ${job.binding}`);
   send(0);
   const until = Date.now() + job.milliseconds;

@@ -231,7 +231,8 @@ function mentionedBy(name: string, pieces: Pieces): ReadonlySet<string> {
 
 /** Pairs a definition with a function. There are several pairs if the name changed in several files. */
 function paired({ code, specification, usersOf, isChanged, root }: Pairing, name: string, functionName: string): readonly Counterpart[] {
-  const [functions, definitions] = [sidesOf(functionName, code), sidesOf(name, specification)];
+  const functions = sidesOf(functionName, code);
+  const definitions = sidesOf(name, specification);
   const main = (key: string, [before, after]: Versions): Piece | undefined => (after.get(key) ?? before.get(key))?.[0];
   const definition = main(name, specification);
   return Array.from({ length: Math.max(functions.length, definitions.length) }, (_, i) => ({
@@ -249,9 +250,11 @@ const hasChanged = ({ change }: Side): boolean => change !== 'unchanged';
 
 /** The changed definitions of a name, or else its main definition. */
 function sidesOf(name: string, [before, after]: Versions): readonly Side[] {
-  const [old, now] = [before.get(name) ?? [], after.get(name) ?? []];
+  const old = before.get(name) ?? [];
+  const now = after.get(name) ?? [];
   const isAmong = (all: readonly Piece[], { meaning }: Piece): boolean => all.some((one) => one.meaning === meaning);
-  const [gone, fresh] = [old.filter((one) => !isAmong(now, one)), now.filter((one) => !isAmong(old, one))];
+  const gone = old.filter((one) => !isAmong(now, one));
+  const fresh = now.filter((one) => !isAmong(old, one));
   const side = ({ file, line }: Piece, change: Side['change'], was: Piece | undefined, is: Piece | undefined): Side => ({
     file,
     line,

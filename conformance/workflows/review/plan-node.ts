@@ -97,7 +97,8 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
     if (only !== undefined) version.snapshot.add((path) => configs.has(path));
     return { ...version, checks: checksOf(version.bindings.filter(isTouched), version.loaded.home) };
   };
-  const [before, after] = [ready(first), ready(second)];
+  const before = ready(first);
+  const after = ready(second);
   const scope = new Scope(repository, before, after, compiler, options);
   const found = traced.map(({ binding, code, isCodeChanged }) => {
     const old = usedBy(binding, before, oldDeclarations, code.old);

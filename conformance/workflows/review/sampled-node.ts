@@ -89,7 +89,8 @@ export class SampledChanges {
       this.leftOut = 'a variable was removed, so the earlier specification has no steps from the tested states';
       return;
     }
-    const [was, is] = [this.specification(old), this.specification(now)];
+    const was = this.specification(old);
+    const is = this.specification(now);
     if (Math.max(was.initial.length, is.initial.length) <= maxStates) this.compareStarts('specification', was.initial, is.initial);
     const seen = new Set<number>();
     for (const { stop, way } of comparedPlaces(trails)) {
@@ -97,7 +98,8 @@ export class SampledChanges {
       seen.add(stop.state());
       goOn();
       const values = stop.values();
-      const [before, after] = [was.steps(positions.map((at) => values[at] ?? 0)), is.steps(values)];
+      const before = was.steps(positions.map((at) => values[at] ?? 0));
+      const after = is.steps(values);
       if (before instanceof TlaError || after instanceof TlaError) this.undefinedIn(before, after);
       else this.compareSteps('specification', { state: stop.state(), way }, before, after);
     }

@@ -55,7 +55,8 @@ export class Scope {
     this.besides = others.filter((path) => path.endsWith('.tla') || isUnused(path));
     const since = (base: string | undefined): readonly string[] =>
       base === undefined ? [] : repository.changed({ base, head: undefined });
-    const [old, now] = [since(range.base), since(range.head)];
+    const old = since(range.base);
+    const now = since(range.head);
     const dependencies = isContained
       ? []
       : [...changedDependencies(before.snapshot, working, old), ...changedDependencies(after.snapshot, working, now)];

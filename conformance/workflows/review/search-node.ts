@@ -151,7 +151,8 @@ class Versions {
 
   /** The specification supplies any variable that `read` leaves out, so the steps stay the same when the binding drops a variable. */
   private unreported(): string | undefined {
-    const [old, now] = [this.before.reported, this.after.reported];
+    const old = this.before.reported;
+    const now = this.after.reported;
     const dropped = this.variables.filter((name) => old?.has(name) !== false && now?.has(name) === false);
     const isKnown = old !== undefined || !isLive(this.before.binding);
     return isKnown && dropped.length > 0 ? `the binding no longer reads ${dropped.join(', ')} from the code` : undefined;

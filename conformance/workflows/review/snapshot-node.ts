@@ -60,7 +60,8 @@ export class Snapshot {
    * otherwise import the working tree's modules.
    */
   adopt(file: string): string | undefined {
-    const [own, path] = [pathIn(this.root, file), pathIn(this.working, file)];
+    const own = pathIn(this.root, file);
+    const path = pathIn(this.working, file);
     if (own !== undefined || path === undefined || isInPackage(path)) return own;
     const link = [...this.ignored].find((one) => `${path}/`.startsWith(`${one}/`));
     if (link === undefined) return undefined;
@@ -81,7 +82,8 @@ export class Snapshot {
     const to = join(this.root, prefix);
     mkdirSync(to, { recursive: true });
     for (const [path, pinned] of writeVersion(repository, commit, to, only)) {
-      const [from, name] = [join(repository.root, path), posix.join(prefix, path)];
+      const from = join(repository.root, path);
+      const name = posix.join(prefix, path);
       this.files.add(name);
       const isSubmodule = (commit === undefined || pinned !== undefined) && existsSync(join(from, '.git')) && lstatSync(from).isDirectory();
       // A submodule whose commit was never fetched stays empty, which matters only if the code uses it.
@@ -90,7 +92,8 @@ export class Snapshot {
     const ignored = repository.ignored();
     const parents = new Set(ignored.map((path) => posix.dirname(path)));
     for (const path of ignored.filter((one) => !parents.has(one))) {
-      const [from, copy] = [join(repository.root, path), join(to, path)];
+      const from = join(repository.root, path);
+      const copy = join(to, path);
       if (!this.isWritable(copy)) continue;
       if (basename(path) === 'node_modules') this.linkPackages(from, copy);
       else if (linkIfFree(from, copy)) this.ignored.add(posix.join(prefix, path));
@@ -129,7 +132,8 @@ function writeVersion(
 function copyFiles(repository: Repository, to: string, only?: Selection): ReadonlyMap<string, undefined> {
   const found = repository.files().filter((path) => only?.(path) !== false && existsSync(join(repository.root, path)));
   for (const path of found) {
-    const [from, copy] = [join(repository.root, path), join(to, path)];
+    const from = join(repository.root, path);
+    const copy = join(to, path);
     // Git still lists the files of a folder that was replaced by a link.
     if (realpathSync(dirname(from)) !== dirname(from)) continue;
     mkdirSync(dirname(copy), { recursive: true });

@@ -260,7 +260,8 @@ export class Emitter {
   }
 
   private fn({ key, value, domains }: FunctionShape): string {
-    const [keys, values] = [this.type(key), this.type(value)];
+    const keys = this.type(key);
+    const values = this.type(value);
     if (!this.isObjectKey(key))
       return this.form === 'json' ? `readonly (readonly [${keys}, ${values}])[]` : `ReadonlyMap<${keys}, ${values}>`;
     if (key.bool) return `Readonly<Record<string, ${values}>>`;

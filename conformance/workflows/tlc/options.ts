@@ -277,7 +277,8 @@ function maxSetSize(words: Words, draft: Draft): Partial<Draft> {
 function simulation(words: Words, draft: Draft): Partial<Draft> {
   const parts = /stats=|file=|num=|sched/.test(words.peek()) ? (words.next() ?? '').split(',') : [];
   const part = (name: string): string | undefined => parts.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
-  const [runs, file] = [part('num'), part('file')];
+  const runs = part('num');
+  const file = part('file');
   if (runs !== undefined && !/^\d{1,15}$/.test(runs)) throw new WrongCommandLine(`num is a number of behaviours, not ${runs}`);
   if (file !== undefined && runs === undefined) throw new WrongCommandLine('file= needs num= too, as in num=5,file=walk');
   const others = parts.filter((one) => !/^(num|file)=/.test(one)).map((one) => `${one} has no effect: a simulation takes num and file.`);
@@ -297,7 +298,8 @@ function dump(words: Words): Dump {
 }
 
 function trace(words: Words): TlcCommand['traces'][number] {
-  const [typed, file] = [words.value('a format and a file name'), words.value('a format and a file name')];
+  const typed = words.value('a format and a file name');
+  const file = words.value('a format and a file name');
   const format = TRACE_FORMATS.find((one) => one === typed.toLowerCase());
   if (format === undefined) throw words.wrong(`one of the formats ${TRACE_FORMATS.join(', ')}`, typed);
   return { format, file };

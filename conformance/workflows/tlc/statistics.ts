@@ -31,7 +31,8 @@ function degreesText(degrees: ReadonlyMap<number, number>): string {
     below += count;
     return below > Math.floor(states * 0.95);
   }) ?? [0];
-  const [least, largest] = [sorted[0]?.[0] ?? 0, sorted.at(-1)?.[0] ?? 0];
+  const least = sorted[0]?.[0] ?? 0;
+  const largest = sorted.at(-1)?.[0] ?? 0;
   return `The average outdegree of the complete state graph is ${Math.round(mean)} (minimum is ${least}, the maximum ${largest} and the 95th percentile is ${most}).`;
 }
 

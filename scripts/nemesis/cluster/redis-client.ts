@@ -13,7 +13,9 @@ const CRLF = '\r\n';
 export function readReply(text: string): { readonly reply: Reply; readonly rest: string } | undefined {
   const end = text.indexOf(CRLF);
   if (end < 0) return undefined;
-  const [kind, line, rest] = [text[0], text.slice(1, end), text.slice(end + CRLF.length)];
+  const kind = text[0];
+  const line = text.slice(1, end);
+  const rest = text.slice(end + CRLF.length);
   switch (kind) {
     case '+':
       return { reply: { type: 'text', text: line }, rest };

@@ -120,12 +120,14 @@ const DAMAGES: readonly Damage[] = [
   }),
   refused((contents, random) => {
     const { file, from, to } = pieceOf(random, contents);
-    const [at, bit] = [from + random.below(to - from), random.below(8)];
+    const at = from + random.below(to - from);
+    const bit = random.below(8);
     edit(contents.folder, file, (bytes) => void bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << bit), at));
     return `bit ${bit} of byte ${at} of ${file} has changed`;
   }),
   refused((contents, random) => {
-    const [one, other] = [blockOf(random, contents), blockOf(random, contents)];
+    const one = blockOf(random, contents);
+    const other = blockOf(random, contents);
     const [a, b] = [one, other].map(({ file, from }) => readFileSync(join(contents.folder, file)).subarray(from, from + BLOCK));
     if (a === undefined || b === undefined || a.equals(b)) return undefined;
     edit(contents.folder, one.file, (bytes) => void b.copy(bytes, one.from));
@@ -233,7 +235,9 @@ export const diskFull: Fault = {
 };
 
 /** The log messages for an unusable folder, a dropped unfinished write, and a successful start. */
-const [REFUSAL, DROPPED, SERVES] = [/damaged|cannot be read|has lost/, /dropped the last write/, /serving clients/];
+const REFUSAL = /damaged|cannot be read|has lost/;
+const DROPPED = /dropped the last write/;
+const SERVES = /serving clients/;
 
 /** Checks that the server detects the damage to its folder. @throws Problem */
 async function notice(cluster: Cluster, server: number, what: string, expected: Expected): Promise<void> {
@@ -259,7 +263,8 @@ export const corrupt: Fault = {
   happen: async (cluster, random, say) => {
     const server = random.below(cluster.servers.length);
     const folder = cluster.dataOf(server);
-    const [copy, older] = [`${folder}.copy`, `${folder}.older`];
+    const copy = `${folder}.copy`;
+    const older = `${folder}.older`;
     await cluster.end(server);
     cpSync(folder, copy, { recursive: true, filter: (path) => !isLockFile(basename(path)) });
     const { what, expected } = damage(folder, random, existsSync(older) ? older : undefined);

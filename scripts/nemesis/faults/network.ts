@@ -34,7 +34,8 @@ export const partition: Fault = {
     const leader = await cluster.leader();
     const one = leader ?? random.below(cluster.servers.length);
     const [name, condition] = partitions[random.below(partitions.length)] ?? ['', () => 'open' as const];
-    const [times, keeps] = [random.chance(0.3) ? 4 : 1, random.chance(0.5)];
+    const times = random.chance(0.3) ? 4 : 1;
+    const keeps = random.chance(0.5);
     const milliseconds = Math.round(random.between(200, 3000 / times));
     say(
       `${name} ${cluster.name(one)} for ${milliseconds} ms${times > 1 ? `, ${times} times` : ''}; what was sent ${keeps ? 'comes late' : 'is lost'}`,

@@ -68,7 +68,8 @@ export class Director<Op, Response> {
       view: (server) => machines.process(server)?.status().groups[0],
       divide: (...groups) => this.divide(groups),
       silence: (from, to) => {
-        const [mend, more] = [this.mend, machines.network.cut([[from, to]])];
+        const mend = this.mend;
+        const more = machines.network.cut([[from, to]]);
         this.mend = () => {
           mend();
           more();
@@ -169,7 +170,8 @@ function* caughtUp(stage: Stage, heir: string, away: string): Generator<() => bo
     ) !== undefined;
   const answer = (found: Readonly<Record<string, unknown>>) => (): Sent | undefined =>
     stage.last(({ from, m }) => from === away && m.type === 'AppendEntriesResponse' && Object.entries(found).every(([k, v]) => m[k] === v));
-  const [rejection, success] = [answer({ success: false, prevLogIndex: end }), answer({ success: true, matchIndex: end })];
+  const rejection = answer({ success: false, prevLogIndex: end });
+  const success = answer({ success: true, matchIndex: end });
   const begin = lastOf(stage, away);
   stage.divide([heir, away]);
   yield asked(end);

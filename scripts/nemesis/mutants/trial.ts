@@ -41,7 +41,9 @@ const MEMBERS: readonly string[] = ['n1', 'n2', 'n3'];
 const OTHERS: readonly string[] = ['n4', 'n5'];
 const CLIENTS = 5;
 /** The simulated milliseconds with faults, without faults, and for the final reads. */
-const [FAULTS, PEACE, READING] = [5000, 2500, 1500];
+const FAULTS = 5000;
+const PEACE = 2500;
+const READING = 1500;
 
 /** The parameters of a trial. They vary, because many bugs need rare conditions. */
 interface Course {
@@ -64,7 +66,8 @@ function courseOf({ seed, scene }: Setting): Course {
     const plan: Plan = { ...planOf(seed), kinds: [], conditions: CALM, latency: [0.1, 2], drift: 0 };
     return { plan, election: 50, pause: 20, snapshotSize: scenes[scene]?.snapshotSize ?? 1e9 };
   }
-  const [random, drawn] = [randomOf(seed, 'course'), planOf(seed)];
+  const random = randomOf(seed, 'course');
+  const drawn = planOf(seed);
   const plan: Plan = { ...drawn, kinds: ['crash', 'pause', 'partition', 'one-way'], conditions: CONDITIONS, gap: 60, length: 80 };
   switch (seed % 4) {
     case 0: {

@@ -106,7 +106,8 @@ class Hasher {
     if (this.frames.length - this.inner > MAX_DEPTH) throw new TypeError(NOT_JSON);
     if (isSortedMap(x)) return this.enter(rootOf(x), true);
     if (!(Array.isArray(x) || isPlain(x))) throw new TypeError(NOT_JSON);
-    const [source, keys] = [asRecord(x), Array.isArray(x) ? undefined : keysOf(x)];
+    const source = asRecord(x);
+    const keys = Array.isArray(x) ? undefined : keysOf(x);
     this.frames.push({ source, keys, length: keys?.length ?? Number(source.length), costBefore: this.cost, next: 0, hash: 0 });
   }
 

@@ -175,7 +175,8 @@ export function* executeBatch<S, C>(
   time: number,
   recheck: (state: S, data: unknown) => void,
 ): Steps<{ readonly value: Box<S>; readonly response: readonly Outcome[] }> {
-  let [value, total] = [before, 0];
+  let value = before;
+  let total = 0;
   const response: Outcome[] = [];
   for (const data of commands) {
     if (total >= MAX_VALUE) break;

@@ -56,7 +56,8 @@ function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): B
 }
 
 function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeInSteps'] {
-  let [rechecks, hasWarned] = [MAX_RECHECKS, false];
+  let rechecks = MAX_RECHECKS;
+  let hasWarned = false;
   return function* (before, batch, time) {
     if (headerOf(batch).version < (before.floor ?? 1)) return { value: before, response: [] };
     const box = advanced(before, batch, lineage);

@@ -121,7 +121,8 @@ function acknowledges(m: unknown): string | undefined {
 
 const recovery: Recoverable<MultiPaxosState> = {
   terms: (m) => {
-    const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'bal'))];
+    const type = read.peek(m, 'type');
+    const term = read.index(read.peek(m, 'bal'));
     if (type === 'HandOver' && term !== undefined) return { term, election: term + 1, isGrant: true };
     return { term, election: type === '1a' || type === '1b' ? term : undefined, isGrant: type === '1b' };
   },

@@ -95,7 +95,8 @@ function payload(m: PullRaftMessage): Payload | undefined {
 
 const recovery: Recoverable<RunningMember> = {
   terms: (m) => {
-    const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'term'))];
+    const type = read.peek(m, 'type');
+    const term = read.index(read.peek(m, 'term'));
     const isGrant = read.peek(m, 'voteGranted') === true || type === 'StepUpRequest';
     const isVote = isGrant || type === 'RequestVoteRequest';
     const isForNextTerm = read.peek(m, 'dryRun') === true || type === 'StepUpRequest';

@@ -125,7 +125,8 @@ function payload(m: RaftMessage): Payload | undefined {
 
 const recovery: Recoverable<RaftState> = {
   terms: (m) => {
-    const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'term'))];
+    const type = read.peek(m, 'type');
+    const term = read.index(read.peek(m, 'term'));
     const isGrant = read.peek(m, 'voteGranted') === true || type === 'TimeoutNowRequest';
     const isVote = isGrant || type === 'RequestVoteRequest' || type === 'RequestPreVoteRequest';
     const isForNextTerm = type === 'RequestPreVoteRequest' || type === 'RequestPreVoteResponse' || type === 'TimeoutNowRequest';

@@ -164,7 +164,8 @@ export const VotesAnswerCandidates: StepProperty = (_, s, t) =>
 /** Figure 4: only a candidate becomes leader. A leader can only become a follower, by entering a later term or by crashing. */
 export const StatesInOrder: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
-    const [before, after] = [server(s, i), server(t, i)];
+    const before = server(s, i);
+    const after = server(t, i);
     if (after.role === 'Leader') return before.role !== 'Follower';
     if (before.role !== 'Leader') return true;
     return after.role === 'Follower' && (after.memory.term > before.memory.term || after.dirty.length === 0);

@@ -88,7 +88,8 @@ export class Comparison {
    */
   private declared(old: ts.Symbol, now: ts.Symbol, path: string): Problems {
     const problems = this.typeParameters(parametersOf(old), parametersOf(now), path);
-    const [before, after] = [this.checker.getDeclaredTypeOfSymbol(old), this.checker.getDeclaredTypeOfSymbol(now)];
+    const before = this.checker.getDeclaredTypeOfSymbol(old);
+    const after = this.checker.getDeclaredTypeOfSymbol(now);
     if (isObject(before) && !isNominal(before) && isNominal(after)) return [...problems, `${path} has private members now`];
     const given = this.types(before, after, 'given', path);
     const taken = given.length === 0 ? FINE : this.types(before, after, 'taken', path);
@@ -139,7 +140,8 @@ export class Comparison {
       return (this.parameters.get(old) ?? now) === now ? FINE : [this.changed(old, now, path)];
     }
     if (!isObject(old) || !isObject(now)) return this.assignable(old, now, use, path);
-    const [list, today] = [this.elements(old), this.elements(now)];
+    const list = this.elements(old);
+    const today = this.elements(now);
     if (list !== undefined && today !== undefined) return this.lists(old, now, use, path);
     if (isExternal(old) || isExternal(now)) {
       if (old.symbol !== now.symbol) return this.assignable(old, now, use, path);
@@ -194,7 +196,8 @@ export class Comparison {
       const tag = property && this.checker.getTypeOfSymbol(property);
       return (tag?.isUnion() ? tag.types : [tag]).flatMap((name) => (name?.isStringLiteral() ? [name.value] : []));
     };
-    const [tags, known] = [tagsOf(member), earlier.flatMap(tagsOf)];
+    const tags = tagsOf(member);
+    const known = earlier.flatMap(tagsOf);
     return tags.length > 0 && known.length > 0 && tags.every((tag) => (isEnvelope || /^[A-Z]/.test(tag)) && !known.includes(tag));
   }
 
@@ -215,8 +218,10 @@ export class Comparison {
   }
 
   private lists(old: ts.Type, now: ts.Type, use: Use, path: string): Problems {
-    const [before, after] = [this.argumentsOf(old), this.argumentsOf(now)];
-    const [tuple, tupleNow] = [this.checker.isTupleType(old), this.checker.isTupleType(now)];
+    const before = this.argumentsOf(old);
+    const after = this.argumentsOf(now);
+    const tuple = this.checker.isTupleType(old);
+    const tupleNow = this.checker.isTupleType(now);
     if (tuple && tupleNow) {
       if (before.length !== after.length) return [this.changed(old, now, path)];
       return this.pairs(before, after, use, `${path}[]`);
@@ -278,7 +283,8 @@ export class Comparison {
     const declared = (s: ts.Signature): readonly ts.TypeParameterDeclaration[] =>
       s.typeParameters?.flatMap((p) => p.symbol.declarations?.filter(ts.isTypeParameterDeclaration) ?? []) ?? [];
     const generic = this.typeParameters(declared(old), declared(now), path);
-    const [before, after] = [this.parametersOf(old), this.parametersOf(now)];
+    const before = this.parametersOf(old);
+    const after = this.parametersOf(now);
     const parameters = before.flatMap((parameter, n) =>
       this.parameter(parameter, after[n] ?? restOf(after), use, `${path}(${parameter.name})`),
     );
@@ -301,7 +307,8 @@ export class Comparison {
     if (use === 'given' && old.isOptional && !now.isOptional && !now.isRest) return [`${path} is needed now`];
     if (use === 'taken' && now.isOptional && !old.isOptional) return [`${path} may be missing now`];
     const areOptional = old.isOptional && now.isOptional;
-    const [before, after] = [this.without(old.type, areOptional), this.without(now.type, areOptional)];
+    const before = this.without(old.type, areOptional);
+    const after = this.without(now.type, areOptional);
     if (old.isRest === now.isRest) return this.types(before, after, opposite(use), path);
     const [element] = now.isRest ? this.argumentsOf(after) : [];
     return element === undefined ? [this.changed(old.type, now.type, path)] : this.types(before, element, opposite(use), path);

@@ -19,7 +19,8 @@ export function playApalache(
   folder: string,
   runs: Readonly<Record<string, { readonly recorded: string; readonly json?: unknown }>>,
 ): () => readonly Call[] {
-  const [home, calls] = [join(folder, 'apalache'), join(folder, 'apalache', 'calls')];
+  const home = join(folder, 'apalache');
+  const calls = join(folder, 'apalache', 'calls');
   const java = join(folder, 'java', 'bin', 'java');
   for (const part of ['bin', 'lib']) mkdirSync(join(home, part), { recursive: true });
   mkdirSync(join(folder, 'java', 'bin'), { recursive: true });

@@ -25,7 +25,8 @@ it('shares the folder between processes and installations, and notices a patch o
     const argv = ['dist/conformance/cli/main.js', 'conform', 'paxos', '--model', 'small', ...walk, '--json', '--cache', cache];
     return JSON.parse((await promisify(execFile)(process.execPath, argv, { cwd: folder })).stdout).models[0].cached === true;
   };
-  const [one, other] = [install('one'), install('other')];
+  const one = install('one');
+  const other = install('other');
   await Promise.all([isCached(one), isCached(one)]);
   expect(readdirSync(cache)).toHaveLength(1);
   expect(await isCached(other)).toBe(true);

@@ -124,10 +124,8 @@ it('judges vacuity across a folder in the same way if only some results are stor
   const spec = PROJECT['Lock.tla']?.replace('====', 'Other == (holder # None /\\ waiting # {}) => waiting # {holder}\n====') ?? '';
   const config = `${PROJECT['Lock.cfg']}INVARIANT Other\n`;
   const files = { 'Lock.tla': spec, 'Lock.cfg': config, 'Lock_one.cfg': `\\* expect vacuous: Other\n${config.replace(', bob', '')}` };
-  const [argv, cache] = [
-    [...FOLDER, '--fail-on-vacuity'],
-    ['--cache', newPath()],
-  ];
+  const argv = [...FOLDER, '--fail-on-vacuity'];
+  const cache = ['--cache', newPath()];
   const codes = [];
   for (const changes of [{}, { 'Lock.cfg': null }, { 'Lock_one.cfg': `${files['Lock_one.cfg']}\n` }]) {
     const cached = await resultOf(project(files, changes), [...argv, ...cache]);
@@ -147,10 +145,8 @@ it('judges coverage across models in the same way if only some results are store
     const models = names.map((name) => ({ name, config: `${name}.cfg`, size: 'default' }));
     return { ...one, 'binding.mjs': PROJECT['binding.mjs']?.replace(/models: .*/, `models: ${JSON.stringify(models)},`) ?? '' };
   };
-  const [argv, cache] = [
-    [...CONFORM, '--require-decisive', '--workers', '1'],
-    ['--cache', newPath()],
-  ];
+  const argv = [...CONFORM, '--require-decisive', '--workers', '1'];
+  const cache = ['--cache', newPath()];
   expect((await resultOf(project(withModels('One', 'Lock')), [...argv, ...cache, '--model', 'One'])).result.code).toBe(21);
   const cached = await resultOf(project(withModels('One', 'Lock')), [...argv, ...cache]);
   expect(cached.isCached).toBe(true);

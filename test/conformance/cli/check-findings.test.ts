@@ -21,7 +21,8 @@ const how = { bounded: false, coverageRequired: false, command: 'lockstep check'
 async function reportOf(name: string, more: Partial<Subject> = {}): Promise<Report> {
   const found = RECORDED.find((r) => r.name === name);
   if (found === undefined) throw new Error(`there is no recording ${name}`);
-  const [question, model] = [questionOf(found), await modelOf(found)];
+  const question = questionOf(found);
+  const model = await modelOf(found);
   const asked = subject(found.module, readFileSync(question.config, 'utf8'), {
     config: `${found.config}.cfg`,
     steps: question.simulate?.depth,

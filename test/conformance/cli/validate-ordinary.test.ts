@@ -136,7 +136,8 @@ describe('names and fields', () => {
 });
 
 describe('the file', () => {
-  const [first, second] = [JSON.stringify(ask), JSON.stringify(grant)];
+  const first = JSON.stringify(ask);
+  const second = JSON.stringify(grant);
 
   it.each([
     ['a BOM, CRLF and blank lines', `\ufeff${first}\r\n\r\n${second}\r\n${second}\r\n`, 20, 'explains log.jsonl:4'],

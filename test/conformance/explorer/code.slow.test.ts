@@ -91,7 +91,8 @@ describe('the binding of each protocol', () => {
   });
 
   it('the explorer finds the code of an action, even if its function is not exported', () => {
-    const [path, variant] = ['src/basic/raft.ts', new Variant(code, 'basic-raft', undefined)];
+    const path = 'src/basic/raft.ts';
+    const variant = new Variant(code, 'basic-raft', undefined);
     const place = functionPlace(path, variant.source(path), 'Timeout');
     expect(variant.source(path).split('\n')[place?.line ?? -1]).toMatch(/^function Timeout\(/);
   });

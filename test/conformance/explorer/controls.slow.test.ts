@@ -49,7 +49,8 @@ it('playing a guided tour shows each caption for a time that grows with its numb
   const page = await explorer.open(ctx, '');
   await page.clock.install();
   await page.locator('a[href="#story/missing-term"]').click();
-  const [caption, count] = [page.locator('.story p[aria-live]'), page.locator('.story .count')];
+  const caption = page.locator('.story p[aria-live]');
+  const count = page.locator('.story .count');
   await position(page).toMatch(/^0 of/);
   await page.clock.pauseAt(Date.now() + 600_000);
   await button(page, 'Play').click();

@@ -172,7 +172,8 @@ async function follow(subject: string, path: string): Promise<readonly View[]> {
   const [protocol = '', model = ''] = subject.split(' ');
   const opening = sessions.get(subject) ?? library.open({ kind: 'model', protocol, model });
   sessions.set(subject, opening);
-  const [session, steps] = [await opening, path.split('.').map(Number)];
+  const session = await opening;
+  const steps = path.split('.').map(Number);
   return Promise.all([...steps, 0].map((_, n) => session.view({ initial: 0, steps: steps.slice(0, n) })));
 }
 

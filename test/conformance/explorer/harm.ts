@@ -6,7 +6,8 @@ import type { View } from '../../../conformance/explorer/api/types.ts';
 import { holds, isSame, leads } from '../../../conformance/explorer/failures/moment.ts';
 
 export function harmIn({ scene }: View): string | undefined {
-  const [servers, decided] = [scene?.servers ?? [], scene?.decided?.entries ?? []];
+  const servers = scene?.servers ?? [];
+  const decided = scene?.decided?.entries ?? [];
   const leaders = servers.filter(leads);
   if (new Set(leaders.map(({ term }) => term)).size < leaders.length) return 'two leaders in one term';
   if (servers.some(({ log }) => log.some((own) => own.committed && !decided.some((entry) => isSame(own, entry)))))

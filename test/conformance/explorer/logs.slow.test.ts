@@ -86,7 +86,8 @@ describe('a log line that the specification rejects', async () => {
 describe('logs with more lines than the page keeps', async () => {
   const texts = await nodeHost.specifications();
   const path = traceSpecifications.raft ?? '';
-  const [spec, config] = [sourceOf(texts, path), sourceOf(texts, path.replace(/tla$/, 'cfg'))];
+  const spec = sourceOf(texts, path);
+  const config = sourceOf(texts, path.replace(/tla$/, 'cfg'));
   const limited = (files: readonly TextFile[]) =>
     behaviourOf(files, { spec, config, read: readerOf(texts, librariesOf(texts, path)) }, () => {}, 10);
 

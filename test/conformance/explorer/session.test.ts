@@ -51,7 +51,8 @@ describe('a model with its code', async () => {
     const action = session.about.actions.find((a) => a.name === 'AdvanceCommitIndex');
     const shown = async (place: Place | undefined): Promise<readonly string[]> =>
       place === undefined ? [] : (await session.text(place.path)).split('\n').slice(place.line - 1, place.endLine);
-    const [spec, code] = [await shown(action?.spec), await shown(action?.code)];
+    const spec = await shown(action?.spec);
+    const code = await shown(action?.code);
     expect([spec[0], code[0]]).toEqual([expect.stringMatching(/^\\\* /), expect.stringMatching(/^\/\*\* Raft!AdvanceCommitIndex/)]);
     expect([spec.at(-1), code.at(-1)]).toEqual([expect.stringContaining('UNCHANGED'), '}']);
   });

@@ -6,7 +6,8 @@ import { Explorer, faultsOf } from './browser.ts';
 const explorer = new Explorer(process.cwd(), '--story', 'retried-command', '--without-rule');
 afterAll(() => explorer.close());
 
-const [DESKTOP, PHONE] = [1280, 390];
+const DESKTOP = 1280;
+const PHONE = 390;
 
 /** What each protocol has announced at the end, with the rule and without it. */
 const ENDINGS = [

@@ -59,7 +59,8 @@ describe('tours', () => {
       }
       expect(last?.failure?.sentence).toBe(HEADLINES[id]);
       for (const [n, text] of texts.entries()) {
-        const [view, step] = [views[n], views[n - 1]?.steps[path.steps[n - 1] ?? -1]];
+        const view = views[n];
+        const step = views[n - 1]?.steps[path.steps[n - 1] ?? -1];
         if (view?.scene !== undefined) expect(unknownIn(text, view), text).toEqual([]);
         if (step?.server !== undefined) expect(text).toContain(step.server);
       }

@@ -33,7 +33,8 @@ it('stores nothing if an input is in doubt, and gives the reason once', () => {
 it('stores nothing if a file was edited during the run, even if the edit was undone', async () => {
   const file = join(folder.path, 'code.ts');
   writeFileSync(file, 'one');
-  const [entry, before] = [open().entry('a', inputsOf(folder.path, 'one', [file])), changeTime(file)];
+  const entry = open().entry('a', inputsOf(folder.path, 'one', [file]));
+  const before = changeTime(file);
   await expect.poll(() => writeFileSync(file, 'one') ?? changeTime(file)).not.toBe(before);
   entry.keep({});
   expect([notes, folder.list()]).toEqual([[`${file} changed during the run`], ['code.ts']]);
@@ -55,7 +56,8 @@ it.each<[string, (file: string, other: string) => void]>([
 });
 
 it('moves the paths in a result along with the project', () => {
-  const [here, there] = [join(folder.path, 'here'), join(folder.path, '$& "there"')];
+  const here = join(folder.path, 'here');
+  const there = join(folder.path, '$& "there"');
   const entry = (cwd: string) => open(cwd).entry(join(cwd, 'A.cfg'), inputsOf(cwd, join(cwd, 'A.tla')));
   entry(here).keep({ file: join(here, 'A.tla') });
   cpSync(here, there, { recursive: true });

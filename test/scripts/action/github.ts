@@ -48,7 +48,8 @@ export class GitHub {
     if (pathname === '/user') return token === 'personal' ? [200, PERSON] : [403, {}];
     const isList = pathname === `/repos/${REPOSITORY}/issues/${PULL}/comments`;
     if (method === 'GET' && isList) {
-      const [size, page] = [Math.min(100, Number(searchParams.get('per_page') ?? 30)), Number(searchParams.get('page') ?? 1)];
+      const size = Math.min(100, Number(searchParams.get('per_page') ?? 30));
+      const page = Number(searchParams.get('page') ?? 1);
       return [200, this.comments.slice((page - 1) * size, page * size)];
     }
     if (token === 'read') return [403, {}];

@@ -89,7 +89,8 @@ interface Pull {
 describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCode, wrongSpec }) => {
   const origin = new Folder(mkdtempSync(join(scratch.path, 'origin-')));
   const caches = new Map<string, string>();
-  const [conform, review] = [`conform ${binding}`, `review ${binding}`];
+  const conform = `conform ${binding}`;
+  const review = `review ${binding}`;
   let github: GitHub;
   let ready: Promise<void> | undefined;
   beforeAll(async () => {

@@ -8,7 +8,8 @@ const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.m
 const SPECS = ['spec/basic/BasicRaft.tla', 'spec/basic/BasicPullRaft.tla'] as const;
 const CODE = ['src/basic/raft.ts', 'src/basic/pull-raft.ts'] as const;
 const actionsOf = (spec: string) => [...read(spec).matchAll(/^ {4}\\\/ \\E .* : (\w+)\(/gm)].map(([, name = '']) => name);
-const [raft, pull] = [actionsOf(SPECS[0]), actionsOf(SPECS[1])];
+const raft = actionsOf(SPECS[0]);
+const pull = actionsOf(SPECS[1]);
 
 it.each([...SPECS, ...CODE])('%s has at most 350 lines of at most 100 columns', (path) => {
   const lines = read(path).trimEnd().split('\n');
@@ -22,7 +23,8 @@ it.each([SPECS, CODE])('%s and %s are the same text, except for what replaces Ap
   const [left, right] = paths.map((path) => {
     const [text = ''] = read(path).split('@typeAlias: body');
     // The cuts are the header, the actions between these two, and the types of the messages.
-    const [start, rest] = [text.search(/^(EXTENDS|import)/m), text.search(/^(\\\*|\/\*\*) Figure 2, Leaders \(5\.3, 5\.4\.2\)/m)];
+    const start = text.search(/^(EXTENDS|import)/m);
+    const rest = text.search(/^(\\\*|\/\*\*) Figure 2, Leaders \(5\.3, 5\.4\.2\)/m);
     const middle = text.indexOf('\n\n', text.search(/^(function )?ClientRequest/m));
     expect([0, start, middle, rest]).toEqual([0, start, middle, rest].toSorted((a, b) => a - b));
     // A type annotation stays with the line that it describes.

@@ -129,7 +129,8 @@ describe('properties of steps', () => {
   });
 
   it('the property LeaderForgetsNothing fails if a leader loses applied or uncommitted entries', () => {
-    const [before, after] = [cluster({ log: [entry(1)], applied: { s1: 1, s2: 0 } }), cluster({ log: [entry(1)] })];
+    const before = cluster({ log: [entry(1)], applied: { s1: 1, s2: 0 } });
+    const after = cluster({ log: [entry(1)] });
     expect(stepProperties.LeaderForgetsNothing?.(c, before, after)).toBe(false);
     expect(stepProperties.LeaderForgetsNothing?.(c, after, before)).toBe(true);
     const suffix = cluster({ log: [entry(1)], suffix: [entry(2)] });

@@ -50,7 +50,8 @@ describe('a list', () => {
           const before = items(list);
           const [next, expected] = changed(list, one);
           const places = [-1, 0, expected.length - 1, expected.length, first - 3000, end - 3000];
-          const [changedThere, odd] = [changedPlaces(list, next), isOdd(next)];
+          const changedThere = changedPlaces(list, next);
+          const odd = isOdd(next);
           expect({
             items: same(items(next), expected),
             length: next.length,
@@ -82,7 +83,8 @@ describe('a list', () => {
   });
 
   it('a splice that changes nothing returns the same list', () => {
-    const [short, long] = [some(3), append(some(2000), { n: 0 })];
+    const short = some(3);
+    const long = append(some(2000), { n: 0 });
     for (const list of [short, long]) expect(spliced(list, list.length, [])).toBe(list);
   });
 

@@ -172,7 +172,8 @@ describe('the livelock of two duelling proposers (section 2.4)', () => {
   it.each(turns)(
     'each cycle of the duelling-proposers livelock returns every process to the same state, but with higher ballots (cycle %i)',
     (n) => {
-      const [before, after] = [place(n - 1).state, place(n).state];
+      const before = place(n - 1).state;
+      const after = place(n).state;
       expect(Object.keys(after.processes)).toEqual(Object.keys(before.processes));
       for (const [name, process] of Object.entries(before.processes)) expect(after.processes[name]).toEqual(shifted(process, round()));
     },
@@ -181,7 +182,8 @@ describe('the livelock of two duelling proposers (section 2.4)', () => {
   it.each(turns)(
     'each cycle of the duelling-proposers livelock leaves the same messages in flight, but with higher ballots (cycle %i)',
     (n) => {
-      const [before, after] = [place(n - 1).state, place(n).state];
+      const before = place(n - 1).state;
+      const after = place(n).state;
       expect(after.network).toEqual(expect.arrayContaining(before.network.filter((m) => m.bal > 2).map((m) => shiftedMessage(m, round()))));
       expect([...receivable(after)].sort()).toEqual([...receivableLater(before, round())].sort());
     },

@@ -47,7 +47,8 @@ function wrong(input: PullRaftInput, before: PullRaftState, after: PullRaftState
   // A primary commits an entry of its own term. In an unreachable state, its old commit point may have a newer term.
   const advances = after.commitPoint.index > before.commitPoint.index && after.commitPoint.term === before.currentTerm;
   const goesBack = (j: string): boolean => {
-    const [known, now] = [before.lastPosition[j], after.lastPosition[j]];
+    const known = before.lastPosition[j];
+    const now = after.lastPosition[j];
     return known === undefined || now === undefined || Newer(known, now);
   };
   const holds: Readonly<Record<string, boolean>> = {

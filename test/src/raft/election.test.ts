@@ -154,7 +154,8 @@ describe('thesis 9.6, PreVote', () => {
   it('a learner refuses pre-votes while it knows a leader, and grants them once it has cleared its leaderId (thesis 4.2.2)', () => {
     const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
     const voted = (s: typeof learning): unknown => HandleRequestPreVoteRequest('s1', s, requestPreVote(2, 2, 2))?.send;
-    const [refusal, vote] = [voted(learning), voted({ ...learning, leaderId: undefined })];
+    const refusal = voted(learning);
+    const vote = voted({ ...learning, leaderId: undefined });
     expect(refusal).not.toEqual(vote);
     const result = ForgetLeader(asking, 's1', learning);
     expect(result).toEqual({ state: { ...learning, leaderId: undefined }, send: [] });

@@ -75,7 +75,8 @@ it('pull-raft: a member that returns with its storage gets its vote without a ne
 
 it("raft: an intact learner's delayed rejection makes the leader forget its progress, as RaftRejoin.tla allows", () => {
   const { cluster, node, change } = afterRemoval('raft');
-  const [j, replies] = ['d', [] as Message[]];
+  const j = 'd';
+  const replies = [] as Message[];
   cluster.start(j);
   change({ type: 'AddLearner', j });
   // The learner misses one entry, and rejects the heartbeat after it.

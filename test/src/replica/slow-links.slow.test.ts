@@ -60,7 +60,8 @@ class SlowCluster {
     node.tick(STEP);
     for (let ready = node.ready(); ready !== undefined; ready = node.ready()) {
       for (const message of [...ready.sendNow, ...ready.sendAfterWrite].filter(this.passes)) {
-        const [text, link] = [JSON.stringify(message), this.links.get(name + message.to) ?? []];
+        const text = JSON.stringify(message);
+        const link = this.links.get(name + message.to) ?? [];
         link.push({ text, at: Math.max(this.now, link.at(-1)?.at ?? 0) + text.length / this.rate(name, message.to) });
         this.links.set(name + message.to, link);
       }

@@ -96,7 +96,8 @@ export class Continuations {
   private isShort(rest: Rest): boolean {
     const { analysis, weights, thresholds } = this.g;
     const { inlinedRest } = thresholds;
-    let [size, weight] = [0, 0];
+    let size = 0;
+    let weight = 0;
     for (let at = rest; at !== undefined; at = at.tail) {
       if (at.head.k !== 'x') continue;
       size += analysis.size(at.head.x);

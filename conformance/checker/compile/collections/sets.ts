@@ -81,7 +81,9 @@ function overFilter(g: Gen, x: XOf<'setFilter'>, at: Ctx, ctx: Ctx, body: Round,
 }
 
 export function overSegment(g: Gen, p: Path, ctx: Ctx, body: Round, { wanted, isOfSteps }: Loop = {}): void {
-  const [i, e, n] = [g.name('i'), g.name('e'), g.name('n')];
+  const i = g.name('i');
+  const e = g.name('e');
+  const n = g.name('n');
   const site = isOfSteps === true && p.buffer === 'S' ? g.cache?.site() : undefined;
   const all = { first: `((${n} = ${segmentMethod(p, 'size')}()) > 0 ? 0 : -1)`, next: `(${i} + 1 < ${n} ? ${i} + 1 : -1)` };
   let { first, next } = (site === undefined && wanted !== undefined ? filtered(g, p, wanted, i, ctx) : undefined) ?? all;
@@ -256,7 +258,8 @@ function isFormed(g: Gen, set: X, ctx: Ctx): boolean {
 function memberOfFunctions(g: Gen, e: Code, set: XOf<'fcnSet'>, ctx: Ctx): Code | undefined {
   if (unfold(g, set.to, ctx).x.k !== 'setFilter') return undefined;
   const f = g.tmpJs(ctx, g.toId(e));
-  const [t, i] = [g.name('q'), g.name('i')];
+  const t = g.name('q');
+  const i = g.name('i');
   const inner = g.loop(ctx);
   const test = memberOf(g, g.tmp(inner, { js: `H.fnValue(${f}, ${i})`, rep: 'id' }), set.to, inner);
   const { out } = ctx.block;

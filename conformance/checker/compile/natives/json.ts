@@ -119,7 +119,8 @@ function formOfCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Written {
         : { ...PLAIN, isFunction: true };
     }
     case 'TLC!@@': {
-      const [left, right] = [argument(0), argument(1)];
+      const left = argument(0);
+      const right = argument(1);
       // Merged records sort their fields by name. Otherwise the left operand's fields come first.
       if (!left.isFunction) return { ...PLAIN, isFunction: true };
       const fields = [...left.fields, ...(right.isFunction ? right.fields : [])];

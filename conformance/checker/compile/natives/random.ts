@@ -49,7 +49,8 @@ function withoutListing(heap: Heap, chance: Chance, set: Id): Id | undefined {
     while (elements.size < heap.intVal(b)) elements.add(fromList(heap, chance, a));
     return setOf(heap, [...elements]);
   }
-  const [sizeA, sizeB] = [Heap.closeSize(heap, a), kind === L_CUP || kind === L_CAP ? Heap.closeSize(heap, b) : Infinity];
+  const sizeA = Heap.closeSize(heap, a);
+  const sizeB = kind === L_CUP || kind === L_CAP ? Heap.closeSize(heap, b) : Infinity;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const isFromA = kind === L_CUP ? chance.double() < 1 / (1 + sizeB / sizeA) : sizeA <= sizeB;
     if ((isFromA ? sizeA : sizeB) === 0) return undefined;

@@ -52,7 +52,8 @@ export function earlyGuards(g: Gen, names: readonly Binder[], conjuncts: Iterabl
     trial.block.out.line(`if (!H.isSet(${set}) || !H.isSettled(${set})) return false;`);
     const guard = guards.get(name);
     if (guard === undefined) continue;
-    const [i, element] = [g.name('i'), g.name('e')];
+    const i = g.name('i');
+    const element = g.name('e');
     const round = name.syms.reduce((at, sym) => g.bind(at, sym, { js: element, rep: 'id' }), g.loop(trial));
     const head = `for (let ${i} = 0; ${i} < H.size(${set}); ${i}++) {\nconst ${element} = H.elem(${set}, ${i});`;
     trial.block.out.enclose(head, round, `${g.bool(guard, round)};\n}`);

@@ -35,7 +35,8 @@ function setOperator(method: string): Primitive {
 }
 
 function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
-  const [a, b] = [arg(x, 0), arg(x, 1)];
+  const a = arg(x, 0);
+  const b = arg(x, 1);
   if (keysOf(g, a, ctx) === undefined && keysOf(g, b, ctx) === undefined)
     return bool(g.at(x.loc, `H.subseteq(${g.any(a, ctx)}, ${g.any(b, ctx)})`));
   return quantified(g, 'A', ctx, (scope, test) => forEach(g, a, scope, (e, inner) => test(memberOf(g, e, b, inner).js, inner)));

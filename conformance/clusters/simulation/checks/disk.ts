@@ -40,7 +40,8 @@ export class ReplicaDisk {
   /** Names the first of these variables whose value is not on the disk. */
   missingVariable(state: unknown, names: readonly string[]): string | undefined {
     return names.find((name) => {
-      const [own, stored] = [read.peek(state, name), this.variable(name)];
+      const own = read.peek(state, name);
+      const stored = this.variable(name);
       return own !== stored && !isSameData(JSON.stringify(own), JSON.stringify(stored));
     });
   }

@@ -78,7 +78,8 @@ export class PullRaftRules implements Rules<RunningMember, PullRaftMessage> {
     if (m.type !== 'RequestVoteResponse' || m.dryRun || !m.voteGranted) return;
     const candidate = this.candidacies.get(voteFor(m.to, m.term)) ?? after;
     checkVote(self, LastPosition(after), m.to, LastPosition(candidate));
-    const [own, other] = [ConfigOf(this.c, after), ConfigOf(this.c, candidate)];
+    const own = ConfigOf(this.c, after);
+    const other = ConfigOf(this.c, candidate);
     const isCurrent = other.term > own.term || (other.term === own.term && other.version >= own.version);
     ensure(isCurrent, 'CandidateIsUpToDate', () => `${self} votes for ${m.to}, whose configuration is older than its own`);
     if (after.votedFor === m.to) this.evidence.give(voteFor(m.to, m.term), self);
@@ -87,7 +88,8 @@ export class PullRaftRules implements Rules<RunningMember, PullRaftMessage> {
   private leads({ self, before, after }: PullStep): void {
     const { evidence, decided } = this;
     const { currentTerm: term, commitPoint } = after;
-    const [old, next] = [ConfigOf(this.c, before), ConfigOf(this.c, after)];
+    const old = ConfigOf(this.c, before);
+    const next = ConfigOf(this.c, after);
     const entries = entriesOf(term);
     this.decided = Math.max(decided, commitPoint.index);
     for (const [j, p] of Object.entries(after.lastPosition)) if (p.term === term) evidence.counted(self, entries, [j], p.index);

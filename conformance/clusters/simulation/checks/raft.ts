@@ -88,7 +88,8 @@ export class RaftRules implements Rules<RaftState, RaftMessage> {
 
   /** Ongaro's dissertation, chapter 4, with the later rule that a new leader commits in its term first. */
   private checkChange({ self, before, after }: RaftStep, index: number): void {
-    const [old, next] = [this.electorate(before), this.electorate(after)];
+    const old = this.electorate(before);
+    const next = this.electorate(after);
     const refuse = (isSafe: boolean, why: string): void =>
       ensure(isSafe, 'ChangeIsSafe', () => `${self} changes the members, although ${why}`);
     for (let k = after.commitIndex + 1; k < index; k++) refuse(EntryAt(after, k)?.type !== 'config', `the change at ${k} is not committed`);

@@ -100,7 +100,8 @@ export class Replay<V, O, R> {
     ensure(index <= this.machine.applied(), 'AppliedIsCommitted', () => `${server} has applied entry ${index}, which is not committed`);
     const [expected = '', found] = [this.states[index], this.stateText(state)];
     ensure(isSameData(expected, found), 'MachinesAgree', () => {
-      const [a, b] = [JSON.parse(expected), JSON.parse(found)];
+      const a = JSON.parse(expected);
+      const b = JSON.parse(found);
       const path = (anyDifference(a, b, '') ?? '').slice(1);
       return `after entry ${index}, ${server} differs from a replay of the log at ${path}: apply depends on more than its arguments, or a snapshot loses data`;
     });
@@ -117,7 +118,9 @@ export class Replay<V, O, R> {
   /** @param caller its commands must be executed in the order of their calls */
   begin(client: string, caller?: object): Call {
     const { rounds, findings, now } = this.p;
-    const [ticket, committed, began] = [this.callers.push(caller) - 1, this.machine.applied(), now()];
+    const ticket = this.callers.push(caller) - 1;
+    const committed = this.machine.applied();
+    const began = now();
     return {
       ticket,
       wrote: (matches) =>

@@ -230,10 +230,12 @@ export class Watch {
   /** Checks the properties that relate two consecutive states of one server. */
   private step(server: string, was: Seen, is: Seen): void {
     const { termGrows, voteIsFinal, commitGrows, leaderAppends } = this.properties;
-    const [before, after] = [was.view, is.view];
+    const before = was.view;
+    const after = is.view;
     ensure(after.term >= before.term, termGrows, () => `${server} went from term ${before.term} back to ${after.term}`);
     if (after.term === before.term && was.stored.meta !== is.stored.meta) {
-      const [first, second] = [votedFor(was.stored), votedFor(is.stored)];
+      const first = votedFor(was.stored);
+      const second = votedFor(is.stored);
       const describe = (): string => `${server} voted for ${first} in term ${before.term}, and then for ${second}`;
       ensure(first === undefined || first === second, voteIsFinal, describe);
     }
@@ -308,7 +310,8 @@ export class Watch {
   private checkOverwritten(history: GroupHistory, old: Stored, { first, log }: Stored): void {
     const { entry } = this.properties;
     for (let k = Math.max(old.first, first); k < old.first + old.log.length; k++) {
-      const [before, after] = [old.log.at(k - old.first), log.at(k - first)];
+      const before = old.log.at(k - old.first);
+      const after = log.at(k - first);
       if (before === after || entry(before).content === undefined || compare(entry(before).content, entry(after).content) === 0) continue;
       this.findings.count('entry-overwritten');
       if (k <= history.committed.length) this.checkDurable(history, k);

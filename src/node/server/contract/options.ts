@@ -77,7 +77,8 @@ const SHORTEST_KEY = 16;
 /** Parses `host:port`. An IPv6 address must be in brackets. @throws OptionError */
 export function addressOf(text: string): Address {
   const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d+)$/.exec(text) ?? [];
-  const [host, port] = [bracketed ?? plain, Number(digits)];
+  const host = bracketed ?? plain;
+  const port = Number(digits);
   if (host === undefined || port < 1 || port > 65_535) throw new OptionError(`not HOST:PORT: ${JSON.stringify(text)}`);
   return { host, port };
 }
@@ -87,7 +88,8 @@ export function isLoopback(host: string): boolean {
 }
 
 /** The range of characters that keys are likely to start with. */
-const [FIRST, LAST] = ['0'.charCodeAt(0), 'z'.charCodeAt(0)];
+const FIRST = '0'.charCodeAt(0);
+const LAST = 'z'.charCodeAt(0);
 
 /** Chooses group boundaries that spread alphanumeric keys about evenly. */
 export function boundariesFor(groups: number): readonly string[] {

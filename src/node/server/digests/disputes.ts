@@ -127,7 +127,8 @@ export class Disputes<V, R> {
   }
 
   private decide(opponent: Witness, difference: Difference): void {
-    const [voters, voting] = [this.p.voters(), this.voting()];
+    const voters = this.p.voters();
+    const voting = this.voting();
     const hasVote = voters.includes(this.p.settings.self);
     const against = voting.filter((one) => one.difference !== undefined && one.lostBy !== 'majority');
     const isAwaited = (one: Witness): boolean => this.isUp(one) && one.difference === undefined && !one.confirms(difference);

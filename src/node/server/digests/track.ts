@@ -112,7 +112,8 @@ export class Track {
   }
 
   private countBefore(position: number): number {
-    let [low, high] = [0, this.samples.length];
+    let low = 0;
+    let high = this.samples.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.samples[middle]?.[0] ?? position) < position) low = middle + 1;

@@ -131,7 +131,10 @@ export async function makeBase(folder: string, store: string, name: string, valu
   const seed = seedOf(store, name);
   const written: Portion[] = [];
   async function* portions(): AsyncGenerator<Buffer> {
-    let [at, first, length, changes]: [number, number, number, RawChange[]] = [0, 0, 0, []];
+    let at: number = 0;
+    let first: number = 0;
+    let length: number = 0;
+    let changes: RawChange[] = [];
     for (const [n, { key, file, at: place, from, to }] of values.entries()) {
       changes.push({ key, value: (await reader.record(file, place)).subarray(from, to) });
       length += to - from;

@@ -16,7 +16,8 @@ const EXPANDED = 1.25 * 2 ** 20;
 /** ASCII stays plain if a sample of this many bytes keeps more than this share of its size. Expanding it would take time and save little. */
 const SAMPLE = { bytes: 2 ** 16, share: 2 / 3 } as const;
 
-const [toBrotli, fromBrotli] = [promisify(brotliCompress), promisify(brotliDecompress)];
+const toBrotli = promisify(brotliCompress);
+const fromBrotli = promisify(brotliDecompress);
 
 async function isWorthCompressing(text: Uint8Array): Promise<boolean> {
   // JSON and UTF-8 have doubled the size of binary values, so these need every saving.

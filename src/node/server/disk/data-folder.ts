@@ -100,7 +100,8 @@ export class DataFolder extends IdentityStore {
 
   /** Makes the folder usable for later starts. Call it when the restored state is durable. */
   finishRestore(): void {
-    const [unfinished, finished] = [join(this.folder, RESTORING), join(this.folder, FILE)];
+    const unfinished = join(this.folder, RESTORING);
+    const finished = join(this.folder, FILE);
     renameSync(unfinished, finished);
     try {
       syncFolder(this.folder);

@@ -83,7 +83,8 @@ export async function makeFile(folder: string, name: string, portions: Portions,
 
 /** Writes a file durably, padded with zeros up to `size`. The padding allocates the blocks, so later writes need no update of file system metadata. */
 export async function fillFile(fd: number, portions: Portions, size = 0): Promise<void> {
-  let [length, synced] = [0, 0];
+  let length = 0;
+  let synced = 0;
   const add = async (bytes: Uint8Array): Promise<void> => {
     await promisify(writeFile)(fd, bytes);
     length += bytes.length;

@@ -133,7 +133,8 @@ class FolderLock {
   }
 
   private async takeInside(folder: string): Promise<void> {
-    const [lock, own] = [join(folder, LOCK), join(folder, `${LOCK}-${this.id}`)];
+    const lock = join(folder, LOCK);
+    const own = join(folder, `${LOCK}-${this.id}`);
     for (const name of ifPossible(() => fs.readdirSync(lock)) ?? []) {
       if (!/^[0-9a-f]{16}$/.test(name)) throw new Error(`${LOCK}/${name} is not a file of a server, so move it away`);
       if (await isHeld(join(lock, name))) throw inUse(this.shown);

@@ -43,7 +43,8 @@ export interface Identity {
  * Earlier releases reject new fields, but must open the folder if an upgrade is rolled back. So the file stores the later fields in `peers`, under keys
  * with a comma, which no name contains.
  */
-const [CLUSTER_ID, REPLACED] = [',cluster-id', ',replaced,'];
+const CLUSTER_ID = ',cluster-id';
+const REPLACED = ',replaced,';
 
 /** Separates the folder ids in a stored `peers` from the other fields. */
 export function unpackPeers(stored: Readonly<Record<string, string>>): Pick<Identity, 'peers' | 'clusterId' | 'replaced'> {

@@ -175,7 +175,8 @@ type Read = (at: number, length: number) => Buffer;
 /** Reads many blocks at once, because a log has thousands of records of one block. */
 function readingAhead(fd: number): Read {
   const buffer = Buffer.allocUnsafe(64 * BLOCK);
-  let [begin, known]: [number, Buffer] = [0, buffer.subarray(0, 0)];
+  let begin: number = 0;
+  let known: Buffer = buffer.subarray(0, 0);
   return (at, length) => {
     if (length > buffer.length) return readAt(fd, at, length);
     if (at < begin || at + length > begin + known.length) [begin, known] = [at, readInto(buffer, fd, at)];
@@ -201,7 +202,10 @@ const EMPTY = Buffer.alloc(BLOCK);
  */
 export function readRecords(fd: number, size: number, seed: number, take: (record: Buffer, at: number) => void): FileContents {
   const read = readingAhead(fd);
-  let [count, last, end, isEnded] = [0, 0, 0, false];
+  let count = 0;
+  let last = 0;
+  let end = 0;
+  let isEnded = false;
   while (!isEnded) {
     const record = recordAt(read, end, size, seed, count);
     if (record === undefined || record.head.number !== count) break;

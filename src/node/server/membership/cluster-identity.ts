@@ -57,7 +57,8 @@ export function hasLostFolder(own: Roster, witness: Roster, how: Circumstances):
   // A repeated restore creates new folders with the same names on purpose, and the witness may be left over from an earlier attempt.
   if (isRestored(own.folders[own.name])) return false;
   if (!isFounder && !isNamed && Object.values(witness.folders).some(isRestored)) return false;
-  const [created, remembered] = [createdAt(own.folders[own.name]), createdAt(witness.folders[own.name])];
+  const created = createdAt(own.folders[own.name]);
+  const remembered = createdAt(witness.folders[own.name]);
   // The settings may have been stored only in the lost folder.
   if (isFounder && created > remembered && !isEdited && (isOpen || hasSameSettings)) return true;
   // Common acquaintances would prove nothing, because an earlier release copies folder ids from any visitor.

@@ -163,7 +163,8 @@ export class Directory {
 
   /** Merges another server's directory into this one. @throws FrameError */
   merge(from: string, data: unknown): void {
-    const [addresses, folders] = [readAddresses(read.peek(data, 'addresses')), readTable(read.peek(data, 'folders'))];
+    const addresses = readAddresses(read.peek(data, 'addresses'));
+    const folders = readTable(read.peek(data, 'folders'));
     const isSound = Object.entries(addresses ?? {}).every(([name, { address }]) => whyNoName(name) === undefined && isAddress(address));
     if (addresses === undefined || folders === undefined || !isSound) throw new FrameError('what is no directory');
     const visit = this.visits.get(from);
@@ -179,7 +180,8 @@ export class Directory {
   }
 
   private take(visit: Visit, received: Received): void {
-    const [own, theirs] = [this.roster(), received.roster];
+    const own = this.roster();
+    const theirs = received.roster;
     const option = this.option(theirs.name);
     const isNamed = option !== undefined && option === read.peek(read.peek(received.addresses, theirs.name), 'address');
     const isLost = this.stopIfLost(theirs, { isEdited: Object.hasOwn(received.edits, own.name), hasSameSettings: true, isNamed });
@@ -218,7 +220,8 @@ export class Directory {
 
   private takeAddresses({ roster, addresses, edits }: Received): void {
     for (const [name, theirs] of Object.entries(addresses)) {
-      const [own, option] = [this.listed(name), this.option(name)];
+      const own = this.listed(name);
+      const option = this.option(name);
       if (own !== undefined && isNewer(own, theirs)) continue;
       // An edit replaces the cluster's address only if two servers agree, because one server's edit may be a private route or a mistake.
       if (theirs.version > 0 && option !== undefined && option === read.peek(edits, name))

@@ -50,9 +50,11 @@ const GRACE = 3000;
 const SLOW_WRITE = 500;
 const CALM = 10_000;
 /** A member is behind from a lag of `BEHIND`, until its lag is below `CAUGHT_UP`. */
-const [BEHIND, CAUGHT_UP] = [10_000, 2000];
+const BEHIND = 10_000;
+const CAUGHT_UP = 2000;
 /** A limit is near from the share `NEAR`, until its use is below `CLEAR`. The gap keeps a steady use from flooding the log. */
-const [NEAR, CLEAR] = [0.8, 0.7];
+const NEAR = 0.8;
+const CLEAR = 0.7;
 
 export class Monitor {
   private readonly p: MonitorParts;
@@ -256,7 +258,8 @@ export class Monitor {
     if (this.isClosed) return;
     if (typeof space === 'string') return this.enter('disk space', { level: 'warn', event: 'disk-unmeasured', reason: space });
     this.space = space;
-    const [free, reserve] = [space.diskFree, Math.round(reserveOf(space))];
+    const free = space.diskFree;
+    const reserve = Math.round(reserveOf(space));
     const fields = { free, reserve, reason: `${free} bytes are free, and the server should have ${reserve}` };
     if (free < reserve) this.enter('disk space', { level: 'warn', event: 'disk-nearly-full', ...fields });
     else if (CLEAR * free >= NEAR * reserve)

@@ -57,7 +57,8 @@ export class Reports {
   /** Call it with each heartbeat. */
   beat(): void {
     if (this.beats++ % BEATS > 0) return;
-    const [groups, others] = [this.p.positions(), this.p.others()];
+    const groups = this.p.positions();
+    const others = this.p.others();
     for (const to of new Set([...others, ...this.callers])) {
       const report = { groups, ...(!others.includes(to) && { isAnswer: true }) };
       this.p.send(to, { kind: 'refusal', group: NO_GROUP, client: '', report });

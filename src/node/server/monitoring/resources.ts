@@ -39,7 +39,8 @@ async function bytesAt(path: string): Promise<number> {
 
 /** @throws Error if the folder cannot be read */
 export async function spaceOf(data: string): Promise<Space> {
-  let [folder, log] = [0, 0];
+  let folder = 0;
+  let log = 0;
   for (const name of await readdir(data)) {
     const bytes = await bytesAt(join(data, name));
     folder += bytes;

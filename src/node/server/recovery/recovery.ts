@@ -109,7 +109,8 @@ function electionLimits(survey: Survey, newest: Standing, voters: readonly Answe
   };
   const complete = answers.filter((answer) => bypassed(answer).length === 0);
   const candidates = (perSlot ? answers : complete).filter((answer) => isCurrent(answer) && setsInNeed(survey, answer).length > 0);
-  const [awaited, ownSets] = [bypassed(own), setsInNeed(survey, own)];
+  const awaited = bypassed(own);
+  const ownSets = setsInNeed(survey, own);
   // RecoveryRules!Expected. In MultiPaxos, the promises of the bypassed voters come first.
   const expected = [
     ...complete.map(({ server, term }) => ({ from: server, election: term, isGrant: false })),

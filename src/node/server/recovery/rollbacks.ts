@@ -274,7 +274,8 @@ export class Rollbacks {
 
   private standing({ loop, replica }: Group, n: number): Standing {
     const { term, role, last, voters, outgoing, learners } = loop.view;
-    const [rank, electorates] = [replica.rank(), replica.electorates()];
+    const rank = replica.rank();
+    const electorates = replica.electorates();
     const leads = role === 'leader' && replica.whyUnsettled() === undefined;
     const sets = outgoing === undefined ? [voters] : [voters, outgoing];
     const isOld = this.isOld && this.recoveries[n]?.hasCaughtUp !== true;

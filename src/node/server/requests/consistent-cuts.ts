@@ -22,7 +22,8 @@ const SURVEY = 'lockstep:survey';
 const RETRY = 200;
 /** Leaders pause appends for this many times the duration of a round, which should cover the next round. */
 const HOLD_ROUNDS = 3;
-const [SHORTEST_HOLD, LONGEST_HOLD] = [50, 2000];
+const SHORTEST_HOLD = 50;
+const LONGEST_HOLD = 2000;
 /** Milliseconds allowed for the surveys to agree, and then for this server to catch up with the surveyed indices. */
 const TIMEOUTS = { survey: 10_000, apply: 60_000 } as const;
 

@@ -38,7 +38,8 @@ export class Commands {
 
   /** Takes the next batch, which ends once its commands reach this total length. */
   next(length: number): readonly Pending[] {
-    let [n, size] = [0, 0];
+    let n = 0;
+    let size = 0;
     while (n < this.entries.length && (n === 0 || size < length)) {
       size += this.entries[n]?.text.length ?? 0;
       n += 1;

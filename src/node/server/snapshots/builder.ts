@@ -170,7 +170,8 @@ export class Builder {
   private needsBase(): boolean {
     const { base, lengths, threshold } = this;
     if (base === undefined) return this.isDue();
-    const [count, after] = [this.live.count() - base.count, lengths.commands + lengths.pending];
+    const count = this.live.count() - base.count;
+    const after = lengths.commands + lengths.pending;
     if (count === 0) return false;
     const needed = base.size === 0 ? lengths.base : (lengths.base * this.live.size()) / base.size;
     if (lengths.base + after - needed >= Math.max(threshold, MAX_WASTE * needed)) return true;

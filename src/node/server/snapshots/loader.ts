@@ -51,7 +51,9 @@ export function loadPortions(
   done: () => void,
   time: number = STEP.time,
 ): void {
-  let [requested, length, isWaiting] = [0, 0, false];
+  let requested = 0;
+  let length = 0;
+  let isWaiting = false;
 
   const readAhead = (current: number): void => {
     for (const portion of portions.slice(requested, current + READ_AHEAD + 1)) {

@@ -28,10 +28,14 @@ export function encodeBatch(entries: readonly string[]): string {
 }
 
 function entryOf<O>(row: readonly unknown[], decodeOp: (x: unknown) => O | undefined): Entry<O> | undefined {
-  const [client, time] = [name(row[0]), index(row[1])];
+  const client = name(row[0]);
+  const time = index(row[1]);
   if (client === undefined || time === undefined) return undefined;
   if (row.length === 2) return { type: 'register', client, time };
-  const [session, serial, lowest, op] = [index(row[2]), index(row[3]), index(row[4]), decodeOp(row[5])];
+  const session = index(row[2]);
+  const serial = index(row[3]);
+  const lowest = index(row[4]);
+  const op = decodeOp(row[5]);
   if (session === undefined || serial === undefined || lowest === undefined || op === undefined) return undefined;
   return row.length === 6 ? { type: 'command', client, time, session, serial, lowest, op } : undefined;
 }

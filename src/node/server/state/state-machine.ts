@@ -154,7 +154,8 @@ export class Replicated<V, O, R> {
         else reader.add(line);
       },
       *addCommands(value, from) {
-        const [known, entries] = [restored().count, entriesOf(app, value)];
+        const known = restored().count;
+        const entries = entriesOf(app, value);
         assert(from <= known, 'the commands of a snapshot have a gap');
         for (const entry of entries.slice(known - from)) {
           at = yield* execute(restored(), [entry], []);

@@ -92,7 +92,8 @@ function refuse(why: string): Accepted {
 
 function sessionOf(key: Uint8Array | undefined, own: 'dialer' | 'acceptor', said: readonly Uint8Array[]): Session {
   if (key === undefined) return { incoming: checksum, outgoing: checksum };
-  const [dialer, acceptor] = [authentication(sessionKey(key, 'dialer', ...said)), authentication(sessionKey(key, 'acceptor', ...said))];
+  const dialer = authentication(sessionKey(key, 'dialer', ...said));
+  const acceptor = authentication(sessionKey(key, 'acceptor', ...said));
   return own === 'dialer' ? { incoming: acceptor, outgoing: dialer } : { incoming: dialer, outgoing: acceptor };
 }
 

@@ -67,7 +67,8 @@ export class Sender {
 
   /** Sends envelopes in frames of about `PORTION` characters, because a whole turn could exceed the maximum string length. */
   send(envelopes: readonly WireItem[]): void {
-    let [texts, length]: [string[], number] = [[], 0];
+    let texts: string[] = [];
+    let length: number = 0;
     let hasLong = false;
     const flush = (): void => {
       if (texts.length > 0) this.link.send(`[${texts.join(',')}]`);
@@ -115,7 +116,8 @@ const LEAST_PAUSE = 2;
 /** Serializes data as JSON, pausing between pieces. */
 async function bytesOf(x: unknown): Promise<readonly Buffer[]> {
   const bytes: Buffer[] = [];
-  let [text, began] = ['', performance.now()];
+  let text = '';
+  let began = performance.now();
   for (const piece of piecesOf(x, PIECE)) {
     text += piece;
     if (text.length < PIECE) continue;

@@ -160,7 +160,8 @@ class Copier {
     }
     const { isLeaf, keys } = tree;
     const items = tree.items.slice();
-    let [n, deepest] = [0, 0];
+    let n = 0;
+    let deepest = 0;
     try {
       for (; n < items.length; n++) {
         items[n] = isLeaf ? this.copy(items[n], level) : this.copyTree(childOf(tree, n), level);
@@ -175,7 +176,8 @@ class Copier {
 
   private copyList(x: readonly unknown[], level: number): object {
     const copy: unknown[] = [];
-    let [n, deepest] = [0, 0];
+    let n = 0;
+    let deepest = 0;
     try {
       for (; n < x.length; n++) {
         const value = this.copy(x[n], level + 1);
@@ -193,7 +195,8 @@ class Copier {
   private copyObject(x: Readonly<Record<string, unknown>>, level: number): object {
     const copy: Record<string, unknown> = {};
     const keys = Object.keys(x);
-    let [deepest, hasAllKeys] = [0, true];
+    let deepest = 0;
+    let hasAllKeys = true;
     for (const key of keys) {
       try {
         const part = x[key];
@@ -260,7 +263,8 @@ export function firstDifference(before: unknown, after: unknown, path: string, l
   // Persistent collections may have equal contents, and differ inside.
   const { equals } = asRecord(before);
   if (typeof equals === 'function' && equals.call(before, after) === true) return undefined;
-  const [ours, theirs] = [partsOf(before), partsOf(after)];
+  const ours = partsOf(before);
+  const theirs = partsOf(after);
   const isSameKind = isPlain(before) ? isPlain(after) : before.constructor?.name === after.constructor?.name;
   if (!isSameKind || ours === undefined || theirs === undefined || (Symbol.iterator in before && ours.size !== theirs.size)) return path;
   for (const [key, part] of ours) {

@@ -16,7 +16,8 @@ export interface Listening {
 }
 
 /** A stopping port stays open until no command has arrived for `QUIET` milliseconds, and for `LINGER` at most. */
-const [QUIET, LINGER] = [200, 1000];
+const QUIET = 200;
+const LINGER = 1000;
 
 /** Waits until clients have stopped sending, so that their last commands get a refusal instead of a closed connection. */
 export async function untilQuiet(lastCommandAt: () => number): Promise<void> {

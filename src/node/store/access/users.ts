@@ -83,7 +83,8 @@ function passwordIn(rule: string): Buffer | undefined {
 function ruled(draft: Draft, rule: string): Draft | undefined {
   const word = WORDS.get(rule.toLowerCase());
   if (word !== undefined) return { ...draft, ...word };
-  const [sign, of] = [rule.charAt(0), rule.slice(1).toLowerCase()];
+  const sign = rule.charAt(0);
+  const of = rule.slice(1).toLowerCase();
   const hash = passwordIn(rule);
   if (hash !== undefined) {
     const others = draft.passwords.filter((known) => !known.equals(hash));

@@ -149,7 +149,8 @@ const PIECE = 65_536;
 /** Serializes a backup lazily, so that only one piece is in memory at a time. `undefined` among the rows ends a piece, which may then be empty. */
 export function* backupOf(head: Head, rows: Iterable<Row | undefined>): Generator<Buffer> {
   const hash = createHash('sha256');
-  let [text, keys] = [headLine(head), 0];
+  let text = headLine(head);
+  let keys = 0;
   const piece = (): Buffer => {
     const bytes = Buffer.from(text);
     hash.update(bytes);
@@ -216,7 +217,8 @@ export async function readBackup(
   take: (rows: readonly Row[], head: Head) => void | Promise<void>,
 ): Promise<Head> {
   const at: Progress = { hash: createHash('sha256'), head: undefined, keys: 0, end: undefined };
-  let [begun, length]: [Buffer[], number] = [[], 0];
+  let begun: Buffer[] = [];
+  let length: number = 0;
   for await (const chunk of source) {
     const next = chunk.lastIndexOf(NEWLINE) + 1;
     if (next > 0) {

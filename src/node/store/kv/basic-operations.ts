@@ -91,7 +91,8 @@ export function executeTransaction<S, O>(
   execute: Execute<S, O, KeyResponse>,
 ): Executed<S, KeyResponse | TransactionResponse> {
   const responses: KeyResponse[] = [];
-  let [value, length] = [store, 0];
+  let value = store;
+  let length = 0;
   for (const op of ops) {
     const next = execute(value, op);
     value = next.value;
@@ -109,7 +110,8 @@ export function executePipeline<S, O>(
   execute: Execute<S, O, KeyResponse | TransactionResponse>,
 ): Executed<S, PipelineResponse> {
   const responses: (KeyResponse | TransactionResponse)[] = [];
-  let [value, length] = [store, 0];
+  let value = store;
+  let length = 0;
   for (const op of ops) {
     const next = execute(value, op);
     length += lengthOf(next.response);

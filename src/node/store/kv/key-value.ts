@@ -28,7 +28,8 @@ function execute(store: KvValue, op: KvOp): Executed<KvValue, KvResponse> {
 
 /** Each piece holds alternating keys and values. */
 function* save(store: KvValue): Generator<readonly string[]> {
-  let [piece, length]: [string[], number] = [[], 0];
+  let piece: string[] = [];
+  let length: number = 0;
   for (const [key, value] of store) {
     piece.push(key, value);
     length += key.length + value.length;

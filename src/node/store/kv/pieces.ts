@@ -118,7 +118,9 @@ class StoreLoader implements Loader<Store> {
   private addStrings(piece: readonly unknown[], size: 2 | 3): boolean {
     if (piece.length % size > 0) return false;
     for (let n = 0; n < piece.length; n += size) {
-      const [key, value, due] = [piece[n], piece[n + 1], size === 3 ? piece[n + 2] : NEVER];
+      const key = piece[n];
+      const value = piece[n + 1];
+      const due = size === 3 ? piece[n + 2] : NEVER;
       if (typeof key !== 'string' || typeof value !== 'string' || typeof due !== 'number') return false;
       this.builder.set(key, value, due);
     }

@@ -26,7 +26,9 @@ function widthOf(n: bigint): number {
 
 /** Divides by 2^width, rounding half to even. */
 function roundedAt(n: bigint, width: bigint): bigint {
-  const [whole, rest, half] = [n >> width, n & ((1n << width) - 1n), 1n << (width - 1n)];
+  const whole = n >> width;
+  const rest = n & ((1n << width) - 1n);
+  const half = 1n << (width - 1n);
   return rest > half || (rest === half && (whole & 1n) === 1n) ? whole + 1n : whole;
 }
 

@@ -21,7 +21,9 @@ function hexadecimal(digits: string, exponent: number): number {
   if (all === 0n || size + exponent < -1074) return 0;
   // A double has 53 bits, and none below 2^-1074.
   const cut = Math.max(0, size - 53, -1074 - exponent);
-  const [kept, rest, half] = [all >> BigInt(cut), BigInt.asUintN(cut, all), (1n << BigInt(cut)) / 2n];
+  const kept = all >> BigInt(cut);
+  const rest = BigInt.asUintN(cut, all);
+  const half = (1n << BigInt(cut)) / 2n;
   const isUp = cut > 0 && (rest > half || (rest === half && kept % 2n === 1n));
   return Number(isUp ? kept + 1n : kept) * 2 ** (exponent + cut);
 }

@@ -14,7 +14,8 @@ function setAt(pattern: string, from: number): readonly [part: Part, end: number
     const left = pattern.length - at;
     if (left >= 2 && pattern.charCodeAt(at) === BACKSLASH) at += 1;
     else if (left >= 3 && pattern.charAt(at + 1) === '-') {
-      const [a, b] = [pattern.charCodeAt(at), pattern.charCodeAt(at + 2)];
+      const a = pattern.charCodeAt(at);
+      const b = pattern.charCodeAt(at + 2);
       ranges.push([Math.min(a, b), Math.max(a, b)]);
       at += 3;
       continue;
@@ -47,9 +48,11 @@ function partsOf(pattern: string): readonly Part[] {
 export function matcher(pattern: string): (name: string) => boolean {
   const parts = partsOf(pattern);
   return (name) => {
-    let [at, n] = [0, 0];
+    let at = 0;
+    let n = 0;
     // The last star and the end of its match. Only this star ever needs backtracking.
-    let [star, tried] = [-1, 0];
+    let star = -1;
+    let tried = 0;
     while (at < name.length) {
       const part = parts[n];
       if (part === '*') {

@@ -82,7 +82,8 @@ export function withBlockOption(name: string, command: KeyCommand): KeyCommand {
   return {
     ...command,
     plan: (args) => {
-      const [plan, blocking] = [command.plan(args), blockingOf(name, args)];
+      const plan = command.plan(args);
+      const blocking = blockingOf(name, args);
       return blocking === undefined || plan.refusal !== undefined ? plan : { ...plan, blocking };
     },
   };

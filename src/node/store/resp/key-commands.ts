@@ -51,7 +51,8 @@ function increment(key: string, by: string, sign: 1 | -1): Plan {
 
 /** `GETRANGE`. Negative indices count from the end. */
 function getRange([key = '', first = '', last = '']: readonly string[]): Plan {
-  const [start, end] = [integerOf(first), integerOf(last)];
+  const start = integerOf(first);
+  const end = integerOf(last);
   if (start === undefined || end === undefined) return refuse(NO_INTEGER);
   return one({ type: 'get', key }, (response, version) => {
     if (response.type !== 'value') return plain(response, version);
@@ -330,7 +331,8 @@ const scan: Run = ([cursor = '', ...options], _, host) => {
   let match: string | undefined;
   let kind: string | undefined;
   for (let n = 0; n < options.length; n += 2) {
-    const [name, value] = [options[n]?.toUpperCase(), options[n + 1]];
+    const name = options[n]?.toUpperCase();
+    const value = options[n + 1];
     if (value === undefined) return refuse(SYNTAX);
     if (name === 'COUNT') {
       const wanted = integerOf(value);

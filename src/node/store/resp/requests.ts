@@ -185,7 +185,8 @@ export class RequestReader {
   private head(kind: keyof typeof MAX_HEAD): number | undefined {
     const { text } = this;
     const first = this.at + 1;
-    let [at, n] = [first, 0];
+    let at = first;
+    let n = 0;
     for (; at < text.length && at - first < MAX_DIGITS; at++) {
       const digit = text.charCodeAt(at) - 48;
       if (digit < 0 || digit > 9) break;

@@ -5,11 +5,10 @@ interface Server {
   readonly term: number;
 }
 
-const [low, high] = [{ term: 1 }, { term: 2 }];
-const [timeout, restart] = [
-  { type: 'Timeout', i: 'a' },
-  { type: 'Restart', i: 'a' },
-];
+const low = { term: 1 };
+const high = { term: 2 };
+const timeout = { type: 'Timeout', i: 'a' };
+const restart = { type: 'Restart', i: 'a' };
 const system = (a: Server, b: Server = low) => ({ processes: { a, b } });
 
 it('owed steps are listed again only for another event, or another state of its own server', () => {

@@ -91,7 +91,8 @@ function answersOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>
       if (decider === undefined) return;
       const answers = known.get(pair.parts[decider]) ?? new Map<number, boolean>();
       known.set(pair.parts[decider], answers);
-      const [before, now] = [answers.get(label), isPossible(program, sides, pair, label)];
+      const before = answers.get(label);
+      const now = isPossible(program, sides, pair, label);
       answers.set(label, now);
       if (now) found.possible += 1;
       if (before !== undefined) found[before === now ? 'same' : 'different'] += 1;

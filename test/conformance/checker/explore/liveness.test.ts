@@ -372,7 +372,8 @@ function holds(graph: Graph, b: Behaviour, f: F, at: number): boolean {
   const forEver = b.states.flatMap((_, n) => (n >= b.loop ? [n] : []));
   const after = (n: number): number => b.states[n + 1] ?? b.states[b.loop] ?? -1;
   const takes = (action: 'A' | 'B', n: number): boolean => {
-    const [s, t] = [b.states[n], after(n)];
+    const s = b.states[n];
+    const t = after(n);
     return s !== t && graph[action].some(([x, y]) => x === s && y === t);
   };
   const enabled = (action: 'A' | 'B', n: number): boolean => graph[action].some(([x, y]) => x === b.states[n] && x !== y);

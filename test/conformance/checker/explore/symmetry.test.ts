@@ -68,7 +68,8 @@ function representative(program: Program, permutations: readonly Permutation[]):
   const { heap } = program.model;
   const values = program.readT();
   const view = program.view?.();
-  let [least, shown] = [values, view];
+  let least = values;
+  let shown = view;
   for (const p of permutations) {
     const image = values.map((value) => heap.permute(value, p));
     const i = image.findIndex((value, k) => value !== least[k]);

@@ -25,7 +25,9 @@ export function communityCall(t: Tape, type: Type, part: Part): string {
 
 /** A fold in any of its forms. The operator need not commute: the order is defined, too. */
 function fold(t: Tape, type: Type, part: Part): string {
-  const [x, acc, of] = [t.name('x'), t.name('acc'), randomType(t, 0)];
+  const x = t.name('x');
+  const acc = t.name('acc');
+  const of = randomType(t, 0);
   const step = (first: string, second: string): string => `LAMBDA ${first}, ${second} : ${part(type, [x, of], [acc, type])}`;
   const base = part(type);
   return t.of([
@@ -44,7 +46,8 @@ function test(t: Tape, of: Type, part: Part): string {
 }
 
 function integer(t: Tape, part: Part): string {
-  const [of, x] = [randomType(t, 0), t.name('x')];
+  const of = randomType(t, 0);
+  const x = t.name('x');
   const filled = `(${part(setOf(INT))} \\cup {${part(INT)}})`;
   return t.of([
     `SumSet(${part(setOf(INT))})`,

@@ -16,7 +16,11 @@ export function definedAndUsed(t: Tape, w: Writer, type: Type, depth: number, ou
   const around = t.rarely(2) ? primable(outer) : outer;
   const ofArguments = t.rarely(2) ? primable(around) : around;
   const inside = isGlobal ? global(around) : around;
-  const [f, g, n, p, F] = [t.name('f'), t.name('g'), t.name('n'), t.name('b'), t.name('F')];
+  const f = t.name('f');
+  const g = t.name('g');
+  const n = t.name('n');
+  const p = t.name('b');
+  const F = t.name('F');
   const of = t.rarely(2) ? w.someType(outer) : type;
   const argument = (kind: Type) => w.expr(kind, depth - 1, ofArguments);
   const withP = (kind: Type) => extend(inside, p, kind, !ofArguments.hasPrimes);

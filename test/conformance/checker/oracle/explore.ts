@@ -46,10 +46,8 @@ export function explore(opinion: Opinion, model: Model): Answer {
   const violates = (from: State, state: State): boolean => {
     opinion.key(state);
     if (++answer.generated > MAX_STEPS || seen.size > MAX_STATES) giveUp('too many states');
-    const [there, step] = [
-      { now: state, next: undefined },
-      { now: from, next: state },
-    ];
+    const there = { now: state, next: undefined };
+    const step = { now: from, next: state };
     const isKept = all(model.constraints, there) && (from === undefined || all(model.actionConstraints, step));
     const isNew = isKept && seen.add(identity(state)).size > answer.distinct;
     answer.distinct = seen.size;

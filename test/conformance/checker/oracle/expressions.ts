@@ -179,8 +179,10 @@ export class Writer {
   /** Applies a function with an infinite domain, or with a tuple pattern. */
   private endless(type: Type, depth: number, s: Scope): string {
     const { t } = this;
-    const [x, y] = [t.name('x'), t.name('y')];
-    const [body, key] = [this.expr(type, depth, extend(s, x, INT)), this.expr(INT, 0, s)];
+    const x = t.name('x');
+    const y = t.name('y');
+    const body = this.expr(type, depth, extend(s, x, INT));
+    const key = this.expr(INT, 0, s);
     return t.one(
       () => `[${x} \\in Int |-> ${body}][${key}]`,
       () => `[[${x} \\in Int |-> ${body}] EXCEPT ![1] = ${this.except(type, 0, s)}][${key}]`,
@@ -385,7 +387,8 @@ export class Writer {
   private quantifier(depth: number, s: Scope): string {
     const { t } = this;
     const q = t.of(['\\E', '\\A']);
-    const [x, y] = [t.name('x'), t.name('y')];
+    const x = t.name('x');
+    const y = t.name('y');
     const of = this.someType(s);
     const set = this.small(of, depth, s);
     switch (t.below(4)) {
@@ -422,11 +425,13 @@ export class Writer {
         return `{${x} \\in ${e(setOf(of))} : ${this.expr(BOOL, depth, extend(s, x, of))}}`;
       }
       case 3: {
-        const [x, from] = [t.name('x'), this.someType(s)];
+        const x = t.name('x');
+        const from = this.someType(s);
         return `{(${this.expr(of, depth, extend(s, x, from))}) : ${x} \\in ${this.small(from, depth, s)}}`;
       }
       case 4: {
-        const [x, y] = [t.name('x'), t.name('y')];
+        const x = t.name('x');
+        const y = t.name('y');
         const body = this.expr(of, depth, extend(extend(s, x, INT), y, BOOL));
         return `{${body} : ${x} \\in ${this.small(INT, depth, s)}, ${y} \\in BOOLEAN}`;
       }

@@ -78,7 +78,8 @@ class MessageWriter {
   }
 
   private nextBag(s: Names): string {
-    const [m, other] = [this.message(s), this.message(s)];
+    const m = this.message(s);
+    const other = this.message(s);
     return this.t.of([
       `Add(bag, ${m})`,
       'bag',
@@ -91,7 +92,8 @@ class MessageWriter {
   }
 
   private nextSet(s: Names): string {
-    const [m, other] = [this.message(s), this.message(s)];
+    const m = this.message(s);
+    const other = this.message(s);
     return this.t.of([`set \\cup {${m}}`, 'set', `(set \\ {${m}}) \\cup {${other}}`, `{k \\in set : k.to # ${s.p}}`, 'DOMAIN bag']);
   }
 
@@ -121,7 +123,9 @@ class MessageWriter {
     const symmetry = t.rarely(3) ? 'Perms' : undefined;
     const view = symmetry === undefined && t.rarely(4) ? 'View' : undefined;
     const some = (name: string): readonly string[] => (t.below(2) === 1 ? [name] : []);
-    const [invariants, constraints, actionConstraints] = [some('Inv'), some('Bound'), some('Kept')];
+    const invariants = some('Inv');
+    const constraints = some('Bound');
+    const actionConstraints = some('Kept');
     const text = `${HEAD}Init == bag = <<>> /\\ set = {} /\\ at = [p \\in P |-> 0] /\\ n = 0
 Send(p) == bag' = Add(bag, ${this.message(s)}) /\\ set' = set \\cup {${this.message(s)}} /\\ UNCHANGED at
 Other(p) == ${this.action(s, 3)}

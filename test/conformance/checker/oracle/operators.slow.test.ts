@@ -30,7 +30,8 @@ it.each(FORMS)('the compiler and the interpreter give the same result for the op
   const definitions = expressions.map((expression, i) => `E${i} == <<${expression}>>`).join('\n');
   const text = `---- MODULE M ----\nEXTENDS Integers, SequencesExt\nCONSTANT m\n${definitions}\n====`;
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'CONSTANT m = m' }, () => undefined);
-  const [lazy, eager] = [new Opinion(model, 'sample'), new Opinion(model, 'sample', 'eager')];
+  const lazy = new Opinion(model, 'sample');
+  const eager = new Opinion(model, 'sample', 'eager');
   const disagreements = model.module.definitions.flatMap((op, i) => {
     const x = bodyOf(op);
     const id = evaluated(model, x);

@@ -239,11 +239,13 @@ class SpecWriter {
       case 4:
         return `(${equation()} \\/ (${this.w.expr(BOOL, 1, s)} /\\ ${equation()}))`;
       case 5: {
-        const [x, of] = [t.name('x'), randomType(t, 0)];
+        const x = t.name('x');
+        const of = randomType(t, 0);
         return `(\\E ${x} \\in ${this.choices(of, s)} : ${equation(extend(s, x, of))})`;
       }
       case 6: {
-        const [x, of] = [t.name('y'), randomType(t, 1)];
+        const x = t.name('y');
+        const of = randomType(t, 1);
         return `(LET ${x} == ${this.w.expr(of, 2, s)} IN ${equation(extend(s, x, of, !s.hasPrimes))})`;
       }
       case 7:
@@ -258,7 +260,8 @@ class SpecWriter {
   /** An assignment inside a recursion, a function or a universal quantifier. */
   private nested(v: Variable, s: Scope): string {
     const { t } = this;
-    const [f, n] = [t.name('f'), t.name('n')];
+    const f = t.name('f');
+    const n = t.name('n');
     const inner = () => this.assignment(v, extend(s, n, INT, false));
     return t.one(
       () => `Later(1, ${this.assignment(v, s)})`,
@@ -322,7 +325,8 @@ class SpecWriter {
     const { t } = this;
     for (let i = t.below(3); i > 0; i--) {
       const type = randomType(t, 1);
-      const [name, param] = [`Def${i}`, t.below(2) === 0 ? '' : 'z'];
+      const name = `Def${i}`;
+      const param = t.below(2) === 0 ? '' : 'z';
       this.definitions.push(
         `${name}${param && '(z)'} == ${this.w.expr(type, 3, param === '' ? this.state : extend(this.state, 'z', INT))}`,
       );
@@ -422,7 +426,8 @@ class SpecWriter {
     const symmetry = view === undefined && steps.length === 0 && t.rarely(3) ? 'Perms' : undefined;
     if (view !== undefined) this.definitions.push(`View == <<${probe()}, ${probe()}, ${probe()}, ${t.rarely(4) ? 'w1' : 'vars'}>>`);
     const checkDeadlock = t.rarely(4);
-    const [p, q] = [predicate('First'), predicate('Second')];
+    const p = predicate('First');
+    const q = predicate('Second');
     this.definitions.push(
       `Fair == Spec /\\ ${t.of(['', '\\A q \\in P : '])}${t.of(['WF', 'SF'])}_${t.of(['vars', 'w1'])}(${t.of(['Next', ...this.steps])})`,
       `Live == ${this.temporal(p, q, 1)}`,

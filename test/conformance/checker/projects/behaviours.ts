@@ -151,7 +151,8 @@ function hasFairCycle(edges: readonly Edge[], roots: readonly number[], duties: 
 
 /** The edges within each strongly connected component that the roots reach, by Kosaraju's two searches. */
 function components(edges: readonly Edge[], roots: readonly number[]): readonly (readonly Edge[])[] {
-  const [out, into] = [grouped(edges, ({ from }) => from), grouped(edges, ({ to }) => to)];
+  const out = grouped(edges, ({ from }) => from);
+  const into = grouped(edges, ({ to }) => to);
   const waiting = new Set<number>();
   const finished: number[] = [];
   const forward = (node: number): void => {

@@ -217,7 +217,8 @@ export const subexpression: Disguise = (site) => {
   addDefinition(site, module, name, outer, (around) => {
     const [[boundName], inner] = bind(around, bound ? [bound] : []);
     const [local, inside] = take(inner);
-    const [right, wrong] = [writer.body(term, inside), writer.decoy(site, inside)];
+    const right = writer.body(term, inside);
+    const wrong = writer.decoy(site, inside);
     const pair = (a: string, b: string): string => (term.type === 'boolean' && term.level === 3 ? `${a} /\\ ${b}` : `<<${a}, ${b}>>`);
     const label = (text: string, what: string): string => `(${applied(text, boundName ? [boundName] : [])} :: ${what})`;
     const [text, path] = tape.of<readonly [string, string]>([

@@ -8,7 +8,8 @@ export const idiom: Disguise = (site) => {
   if (term.level > 2 || term.type === 'tuple') return undefined;
   const [a, outer] = take(scope);
   const [b, inner] = take(outer);
-  const [right, wrong] = [writer.body(term, inner), writer.decoy(site, inner)];
+  const right = writer.body(term, inner);
+  const wrong = writer.decoy(site, inner);
   if (term.type === 'boolean')
     return tape.of([
       `(CASE 1 = 2 -> ${wrong} [] OTHER -> ${right})`,

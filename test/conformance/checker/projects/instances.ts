@@ -102,7 +102,8 @@ function isOnlyRead({ term, scope }: Site): boolean {
 function instantiate(site: Site, kind: Kind, made: Instantiable, parts: readonly Part[], isOperator = false): string {
   const { writer, scope, tape } = site;
   const { module } = scope;
-  const [substituted, own] = [parts.slice(0, made.parameters.length), parts.slice(made.parameters.length)];
+  const substituted = parts.slice(0, made.parameters.length);
+  const own = parts.slice(made.parameters.length);
   if (own.some((part) => isUnderEnabled(part, site.term))) writer.features.add('argument under ENABLED in an instance');
   const instance = (at: Scope, given: readonly Part[], write: (part: Part, at: Scope) => string): string => {
     const all = given.map((part, i) => [made.parameters[i], write(part, at)]);

@@ -48,7 +48,8 @@ export function spaceOf({ init, next, constraints, actionConstraints }: Meaning)
   const allInitial = STATES.filter((state) => evaluate(init, state, state, {}));
   const initial = allInitial.filter(isKept);
   const reached = new Set(initial);
-  const [steps, allSteps]: [[number, number][], [number, number][]] = [[], []];
+  const steps: [number, number][] = [];
+  const allSteps: [number, number][] = [];
   let hasDeadlock = false;
   for (const from of reached) {
     const successors = STATES.filter((to) => evaluate(next, from, to, {}));

@@ -215,8 +215,10 @@ export class Models {
   /** A property of all pairs of a set, which often holds for the pairs of equal elements. */
   private ofPairs(): Term {
     const { tape } = this;
-    const [a, b] = [boundName(tape.name('i')), boundName(tape.name('i'))];
-    const [v, op] = [this.variable(), tape.of<'=' | '<' | '<='>(['=', '<', '<='])];
+    const a = boundName(tape.name('i'));
+    const b = boundName(tape.name('i'));
+    const v = this.variable();
+    const op = tape.of<'=' | '<' | '<='>(['=', '<', '<=']);
     const relation = make('=>', make(op, v, a), make('or', make(op, v, b), this.predicate([a, b])));
     const body = tape.rarely(4) ? this.conjunction([a, b], 0) : make('always', relation);
     return term('all', [this.usual, term('all', [this.usual, body], b)], a);
@@ -332,7 +334,8 @@ export class Models {
   /** A claim with a level error. */
   wrongClaim(): Claim {
     const { tape } = this;
-    const [action, predicate] = [this.change([]), this.comparison([])];
+    const action = this.change([]);
+    const predicate = this.comparison([]);
     const steps = (body: Term): Term => make('always', make('box', body, VARIABLES));
     if (tape.rarely(8)) return { keyword: tape.of(['INVARIANT', 'PROPERTY', 'ASSUME']), formula: action };
     const formula = tape.of([

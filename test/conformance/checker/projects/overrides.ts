@@ -98,7 +98,8 @@ export const standardOperator: Disguise = (site) => {
   const { module } = scope;
   if (term.level > 2 || term.type === 'tuple') return undefined;
   const probe = pick(tape, PROBES);
-  const [used, line] = [`uses ${probe.name}`, `${probe.name} <- Other${probe.name}`];
+  const used = `uses ${probe.name}`;
+  const line = `${probe.name} <- Other${probe.name}`;
   const imported = `INSTANCE ${probe.module}`;
   if (!writer.features.has(used) && !tape.rarely(3)) {
     writer.overrides.push(line);

@@ -18,7 +18,8 @@ function traced(text: string, part: string): string | undefined {
     text.slice(0, offset).split('\n').length,
     offset - text.lastIndexOf('\n', offset - 1),
   ];
-  const [[line, col], [endLine, endCol]] = [position(start), position(start + part.length)];
+  const [line, col] = position(start);
+  const [endLine, endCol] = position(start + part.length);
   const found = algorithmPlaces(source)?.({ source, line, col, endLine, endCol });
   if (found === undefined || found === 'generated') return found;
   const offset = (row: number, column: number): number => text.split('\n', row - 1).join('\n').length + column;

@@ -49,7 +49,8 @@ describe('equality, order and hashes', () => {
       for (const s of sets) h.push(s);
       return h.prod(base);
     };
-    const [one, two] = [set(h.int(1)), set(h.int(2))];
+    const one = set(h.int(1));
+    const two = set(h.int(2));
     expect(h.eq(h.fcnSet(h.emptySet, one), h.fcnSet(h.emptySet, h.nat))).toBe(true);
     expect(h.fcnSet(h.emptySet, one)).toBe(set(h.emptySeq));
     expect(h.eq(h.fcnSet(one, h.emptySet), h.fcnSet(two, h.emptySet))).toBe(true);
@@ -83,7 +84,8 @@ describe('equality, order and hashes', () => {
         for (let i = 0; i < 50; i++) build(other, { t: 'seq', v: [{ t: 'int', v: i }] });
         for (const tree of shuffled) build(other, tree);
         for (const tree of trees) {
-          const [a, b] = [build(one, tree), build(other, tree)];
+          const a = build(one, tree);
+          const b = build(other, tree);
           expect([one.hashOfA(a), one.hashOfB(a)]).toEqual([other.hashOfA(b), other.hashOfB(b)]);
         }
       }),

@@ -6,7 +6,9 @@ import { anyTree, build, comparableTrees, elems, fnOf, recOf, seqOf, setOf } fro
 describe('canonical forms', () => {
   test('a function over 1..n is stored as a sequence, and a function over strings as a record', () => {
     const h = new Heap();
-    const [one, two, three] = [h.int(1), h.int(2), h.int(3)];
+    const one = h.int(1);
+    const two = h.int(2);
+    const three = h.int(3);
     expect(fnOf(h, [])).toBe(h.emptySeq);
     expect(
       fnOf(h, [
@@ -139,8 +141,11 @@ describe('sequences', () => {
         fc.nat(),
         (xs, ys, last, m, n) => {
           const h = new Heap();
-          const [a, b] = [xs.map((x) => build(h, x)), ys.map((y) => build(h, y))];
-          const [s, t, x] = [seqOf(h, ...a), seqOf(h, ...b), build(h, last)];
+          const a = xs.map((x) => build(h, x));
+          const b = ys.map((y) => build(h, y));
+          const s = seqOf(h, ...a);
+          const t = seqOf(h, ...b);
+          const x = build(h, last);
           expect(h.len(s)).toBe(a.length);
           expect(h.append(s, x)).toBe(seqOf(h, ...a, x));
           expect(h.concat(s, t)).toBe(seqOf(h, ...a, ...b));

@@ -16,7 +16,8 @@ describe('explicit sets', () => {
   test('set operations agree with the same operations on arrays of elements', () => {
     fc.assert(
       fc.property(operands, ({ h, a, b }) => {
-        const [x, y] = [elems(h, a), elems(h, b)];
+        const x = elems(h, a);
+        const y = elems(h, b);
         expect(h.union(a, b)).toBe(setOf(h, ...x, ...y));
         expect(h.inter(a, b)).toBe(setOf(h, ...x.filter((e) => y.includes(e))));
         expect(h.diff(a, b)).toBe(setOf(h, ...x.filter((e) => !y.includes(e))));
@@ -83,7 +84,8 @@ const lazySet: fc.Arbitrary<Lazy> = fc
     const keys = Array.from({ length: n }, (_, i) => (strings ? h.str(`k${i}`) : h.int(i + 1)));
     const values = Array.from({ length: m }, (_, i) => h.int(i));
     const odd = [h.int(77), h.int(-1)];
-    const [S, T] = [setOf(h, ...keys), setOf(h, ...values)];
+    const S = setOf(h, ...keys);
+    const T = setOf(h, ...values);
     const tuples = products(values, n);
     const foreign = products([...values, ...odd], n);
     const asFunction = (tuple: Id[]): Id => {

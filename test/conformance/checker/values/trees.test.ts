@@ -51,7 +51,8 @@ describe('long sequences as trees', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { maxLength: 300, size: 'max' }), fc.array(change, { maxLength: 12 }), (first, changes) => {
         const heap = treeHeap();
-        let [s, items]: [number, readonly number[]] = [sequence(heap, first), first];
+        let s: number = sequence(heap, first);
+        let items: readonly number[] = first;
         for (const c of changes) [s, items] = changed(heap, s, items, c);
         expect(itemsOf(heap, s)).toEqual(items);
         expect(heap.kind(s)).toBe(items.length > 32 ? K_LONG : K_SEQ);
@@ -97,7 +98,8 @@ describe('long sequences as trees', () => {
       fc.property(near, near, (a, b) => {
         const items = ([at, length, n]: readonly [number, number, number]): readonly number[] =>
           Array.from({ length }, (_, i) => (i === at ? n : 1));
-        const [trees, blocks] = [treeHeap(), new Heap()];
+        const trees = treeHeap();
+        const blocks = new Heap();
         const order = (heap: Heap): number => Math.sign(heap.cmp(sequence(heap, items(a)), sequence(heap, items(b))));
         expect(order(trees)).toBe(order(blocks));
         expect(trees.eq(sequence(trees, items(a)), sequence(trees, items(b)))).toBe(order(blocks) === 0);
@@ -106,7 +108,8 @@ describe('long sequences as trees', () => {
   });
 
   test('a sequence of 30,000 elements keeps all its elements when it is serialized and deserialized', () => {
-    const [from, to] = [treeHeap(), treeHeap()];
+    const from = treeHeap();
+    const to = treeHeap();
     const items = Array.from({ length: 30_000 }, (_, i) => i % 7);
     const packer = new ValuePacker(from);
     const reference = packer.add(sequence(from, items));

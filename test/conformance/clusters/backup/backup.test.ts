@@ -70,7 +70,8 @@ it('restoring into a cluster that has keys requires --overwrite', async () => {
 it('restore refuses a damaged backup file before it writes any key', async () => {
   await folder.run(['backup', url, '--output', 'b']);
   await folder.run(['backup', url, '--output', 'b.gz']);
-  const [text, zipped] = [folder.read('b'), readFileSync(join(folder.path, 'b.gz'))];
+  const text = folder.read('b');
+  const zipped = readFileSync(join(folder.path, 'b.gz'));
   node.store = Store.EMPTY;
   folder.write({ cut: text.slice(0, -10), changed: text.replace('key7', 'key8'), none: 'a', empty: '' });
   folder.write({ zipped: '' });

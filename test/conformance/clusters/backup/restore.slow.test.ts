@@ -81,7 +81,9 @@ const word = (...words: readonly string[]): fc.Arbitrary<string> => fc.constantF
 const line = (...parts: readonly (string | fc.Arbitrary<string | number>)[]): fc.Arbitrary<Words> =>
   fc.tuple(...parts.map((part) => (typeof part === 'string' ? fc.constant(part) : part)));
 
-const [stream, group, consumer] = [word('s', '\xfes'), word('g', '\xc3\xa9', '\xff'), word('', 'c', '\x80')];
+const stream = word('s', '\xfes');
+const group = word('g', '\xc3\xa9', '\xff');
+const consumer = word('', 'c', '\x80');
 const small = fc.integer({ min: 0, max: 6 });
 const score = fc.oneof(word('inf', '-inf', '-0'), fc.double({ noNaN: true }).map(String));
 const anyCommand = fc.oneof(
@@ -113,7 +115,8 @@ it('a backup of random data is restored exactly, even into a cluster that shards
   const boundary = fc.option(word('i', 't'), { nil: undefined });
   await fc.assert(
     fc.asyncProperty(fc.array(anyCommand, { maxLength: 150, size: 'max' }), boundary, boundary, async (commands, before, after) => {
-      const [from, to] = [nodeWith([...BEGIN, ...commands], before), nodeWith([], after)];
+      const from = nodeWith([...BEGIN, ...commands], before);
+      const to = nodeWith([], after);
       expect(await copy(from, to)).toMatchObject({ code: 0, err: '' });
       expect(contentsOf(to)).toEqual(contentsOf(from));
     }),
@@ -139,7 +142,9 @@ const LARGE: readonly Words[] = [
 ];
 
 it('values so large that they span several lines of the backup file are restored whole', async () => {
-  const [from, to, later] = [nodeWith(LARGE), nodeWith([], 'm'), nodeWith([])];
+  const from = nodeWith(LARGE);
+  const to = nodeWith([], 'm');
+  const later = nodeWith([]);
   expect((await copy(from, to)).out).toMatch(/^6 keys restored/);
   expect(folder.read('b').split('\n').length).toBeGreaterThan(18);
   expect(contentsOf(to)).toEqual(contentsOf(from));
@@ -150,7 +155,8 @@ it('values so large that they span several lines of the backup file are restored
 
 it('a Redis stream entry with 3 MB of control characters survives backup and restore unchanged', async () => {
   const value = '\x01'.repeat(1_000_000);
-  const [from, to] = [nodeWith([['xadd', 'x', '1', value, value, value, '']]), nodeWith([])];
+  const from = nodeWith([['xadd', 'x', '1', value, value, value, '']]);
+  const to = nodeWith([]);
   expect(await copy(from, to)).toMatchObject({ code: 0, err: '' });
   expect(JSON.stringify(to.store.value('x')) === JSON.stringify(from.store.value('x'))).toBe(true);
 });
@@ -167,7 +173,8 @@ it('a backup encodes non-ASCII names of stream consumer groups and consumers as 
 });
 
 it('a failed restore reports which keys were written', async () => {
-  const [from, to] = [nodeWith(LARGE), nodeWith([])];
+  const from = nodeWith(LARGE);
+  const to = nodeWith([]);
   const structures = [...from.store].flatMap(([key, value], n) => (typeof value === 'string' ? [] : [{ key, value, n }]));
   const { key, value, n } = structures[2] ?? expect.unreachable();
   const [, second] = partsOf(value, 65_536);

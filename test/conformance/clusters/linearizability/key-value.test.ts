@@ -107,7 +107,8 @@ describe('the model of a key', () => {
   it("the linearizability checker's model of a key accepts exactly the responses that the real key-value store gives", () => {
     fc.assert(
       fc.property(fc.array(any, { maxLength: 12 }), said, (ops, other) => {
-        let [store, state]: [typeof keyValue.machine.init, KeyValueState] = [keyValue.machine.init, null];
+        let store: typeof keyValue.machine.init = keyValue.machine.init;
+        let state: KeyValueState = null;
         for (const o of ops) {
           const op: KeyOp = { ...o, key: 'x' };
           const { value: after, response } = keyValue.machine.execute(store, op);
@@ -178,7 +179,8 @@ function run(length: number, keys: number, clients: number): readonly Kv[] {
     const key = `k${chance(keys)}`;
     const op: KeyOp =
       key < 'k3' ? { type: 'increment', key, by: 1 } : chance(2) === 0 ? { type: 'get', key } : { type: 'set', key, value: `v${n}` };
-    const [asked, client] = [10 * n - chance(10 * clients), `c${n}`];
+    const asked = 10 * n - chance(10 * clients);
+    const client = `c${n}`;
     if (chance(50) === 0) {
       if (chance(2) === 0) late.push(op);
       return { client, op, asked };

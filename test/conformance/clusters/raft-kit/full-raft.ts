@@ -95,7 +95,9 @@ export class Raft {
     return new Promise<string | undefined>((resolve, reject) =>
       this.turn(() => {
         if (this.role !== 'leader' || !this.hasCommitted()) return reject(new Error('not ready'));
-        const [term, round, value] = [this.term, ++this.round, this.applied.at(-1)];
+        const term = this.term;
+        const round = ++this.round;
+        const value = this.applied.at(-1);
         const isConfirmed = () => this.isMajority((name) => (this.progress.get(name)?.round ?? 0) >= round);
         this.waiters.push(() => this.term !== term || (isConfirmed() && this.effects.push(() => resolve(value))));
         this.broadcast();

@@ -40,7 +40,8 @@ const BUGS = [
 
 it('a Raft that polls, blocks in calls and persists under its mutex passes, with the same counts each time', async () => {
   const schedules = BUGS.map(([, , schedule]) => schedule);
-  const [first, second] = [await lab([], 10, schedules), await lab([], 10, schedules)];
+  const first = await lab([], 10, schedules);
+  const second = await lab([], 10, schedules);
   expect(first.rules).toEqual([]);
   expect(first.limits.join()).not.toContain('different results');
   expect(second.result.actions).toEqual(first.result.actions);

@@ -40,7 +40,8 @@ function emittedWarnings(): () => string {
 
 describe('a violation that needs an overlap', () => {
   it('is a warning without `overlaps`, fails with true, and is not tried with false', async () => {
-    const [unset, on] = [await reportOf(serial(fail)), await reportOf(serial(fail, { overlaps: true }))];
+    const unset = await reportOf(serial(fail));
+    const on = await reportOf(serial(fail, { overlaps: true }));
     expect(unset).toMatchObject({ rules: [], assumption: 'handlers never overlap', result: { verdict: 'identical' } });
     expect(unset.bounds).not.toContain('overlapping');
     expect(on).toMatchObject({ rules: ['NoExceptions'], warnings: [], assumption: undefined });
@@ -116,14 +117,16 @@ describe('without `overlaps`', () => {
 
   it('a bug that needs no overlap is found exactly as with `overlaps: false`, although overlaps would end the runs', async () => {
     const run = (options: Options) => reportOf(serial(fail, { level: 'steps', ...options }, BUGS['loses its last entry in a restart']));
-    const [unset, off] = [await run({}), await run({ overlaps: false })];
+    const unset = await run({});
+    const off = await run({ overlaps: false });
     expect(unset.rules).toContain('RestartKeepsLog');
     expect([unset.rules, unset.result.actions]).toEqual([off.rules, off.result.actions]);
   });
 
   it('a bug that needs no overlap fails if it first shows after an overlap, and after a warning for the same rule', async () => {
     // The bug depends on the exact messages of the first leader that gets an overlap, so no other schedule finds it.
-    const [overlapped, heard] = [new Set<Raft>(), new Map<Raft, readonly string[]>()];
+    const overlapped = new Set<Raft>();
+    const heard = new Map<Raft, readonly string[]>();
     let hasWarned = false;
     let trigger: string | undefined;
     const onOverlap = (node: Raft): void => {

@@ -30,7 +30,8 @@ const LINES: readonly (readonly [string, string?])[] = [
 ];
 
 it('the copy of a module that is given to Apalache has its unused definitions removed and its integer constants set', () => {
-  const [spec, folder] = [join(temporaryFolder(), 'Dial.tla'), temporaryFolder()];
+  const spec = join(temporaryFolder(), 'Dial.tla');
+  const folder = temporaryFolder();
   writeFileSync(spec, LINES.map(([line]) => line).join('\n'));
   const config = parseConfig({
     path: 'Dial.cfg',

@@ -238,7 +238,8 @@ it('when the memory layout of states is sent to another thread, it matches the l
 });
 
 it('a counterexample survives being copied to another thread', () => {
-  const [here, there] = [new Heap(), new Heap()];
+  const here = new Heap();
+  const there = new Heap();
   there.str('first');
   const traceIn = (heap: Heap): Trace => {
     const label = { name: 'Act', parameters: [{ name: 'p', value: heap.str('x') }] };

@@ -29,7 +29,8 @@ Even == r.x % 2 = 0
 
 function request(engine: EngineName, config = 'CONSTANT Top = 99', module = MODULE): BehaviourRequest {
   const home = temporaryFolder();
-  const [spec, cfg] = [join(home, 'Climb.tla'), join(home, 'Climb.cfg')];
+  const spec = join(home, 'Climb.tla');
+  const cfg = join(home, 'Climb.cfg');
   writeFileSync(spec, module);
   writeFileSync(cfg, `INIT Init NEXT Next CONSTANT Banned = {} ${config}`);
   return { engine, spec, config: cfg, libraries: [], runs: 3, depth: 6, seed: 1, folder: join(home, 'out'), env: process.env };

@@ -223,7 +223,9 @@ describe('the verdict', () => {
   });
 
   it('a mutation run fails if even one mutant survives, is undecided, or is killed although it is declared harmless', () => {
-    const [killed, survived, equivalent] = [of(bug, ['identical', 'killed']), of(bug, ['identical']), of(control, ['identical'])];
+    const killed = of(bug, ['identical', 'killed']);
+    const survived = of(bug, ['identical']);
+    const equivalent = of(control, ['identical']);
     const undecided = of(bug, []);
     expect(overall([killed, equivalent])).toBe('ok');
     expect(overall([killed, undecided, equivalent])).toBe('incomplete');

@@ -71,7 +71,9 @@ function edited({ kind, title, text, line, column }: SpecMutant) {
 /** The states with their distances, and the steps. A symmetry or a view is not applied, but `key` merges states as the view does. */
 function graphOf(modules: Modules, config: string, key: (values: string[]) => string) {
   const model = { ...withoutProperties(loadSetup(setupOf(modules, config))), symmetry: undefined, view: undefined, checkDeadlock: false };
-  const [names, depths, steps] = [[] as string[], new Map(), new Set()];
+  const names = [] as string[];
+  const depths = new Map();
+  const steps = new Set();
   const step = (program: Program, { from, to }: { from: number; to: number }) => {
     names[to] ??= key(program.readT().map((value) => model.heap.toText(value)));
     if (!depths.has(names[to])) depths.set(names[to], from < 0 ? 0 : depths.get(names[from]) + 1);

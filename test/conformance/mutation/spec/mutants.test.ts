@@ -159,7 +159,8 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
   it('mutant ids are stable when other parts of the specification change', () => {
     const body = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x # 7 /\\ x' = x + 1";
     const ids = (text: string) => mutantsOf(setupOf(tla('M', text), 'INIT Init\nNEXT Next')).map(({ id }) => id);
-    const [before, after] = [ids(body), ids(`\n\n${body.replace('# 7', '# 8')}`)];
+    const before = ids(body);
+    const after = ids(`\n\n${body.replace('# 7', '# 8')}`);
     expect(new Set(before).size).toBe(5);
     expect(after.filter((id) => before.includes(id))).toHaveLength(4);
   });

@@ -49,8 +49,10 @@ test('generated code fails exactly if Promise.all of two different calls loses a
         for (const pause of between) await PAUSES[pause]();
         s.x = (x + n) % 4;
       };
-    const [One, Two] = [adding(1, first), adding(2, second)];
-    const [a, b] = [cell.create(), cell.create()];
+    const One = adding(1, first);
+    const Two = adding(2, second);
+    const a = cell.create();
+    const b = cell.create();
     await Promise.all([One(a), Two(a)]);
     await Promise.all([Two(b), One(b)]);
     const neverOverlap = [['One', 'One'] as const, ['Two', 'Two'] as const];
@@ -184,7 +186,8 @@ test.each(['handlers', 'act', 'act and clock'])("with %s, each overlapping call'
       return { row, db: wrap('db', { get: () => row.sold, swap: () => [row.sold, Object.assign(row, { sold: true })][0] }) };
     }
     async function Buy({ db }: ReturnType<typeof create>) {
-      const [early, late] = [await db.get(), await db.swap()];
+      const early = await db.get();
+      const late = await db.swap();
       return (isAtomic ? late : early) ? 'no' : 'yes';
     }
     const own =
@@ -333,7 +336,8 @@ test('a pass names a timer that never fired, and a tracked call that was left wa
 
 test('a race that only damages a variable of a closure is found through a later call', async () => {
   const { divergence } = await flipping((s) => {
-    let [active, isDamaged] = [0, false];
+    let active = 0;
+    let isDamaged = false;
     return async () => {
       if (!isDamaged) s.x = 1 - s.x;
       isDamaged ||= ++active > 1;

@@ -219,7 +219,8 @@ test('code that may depend on the order is proved only if every order was tried'
 });
 
 describe('two values with equal data', () => {
-  const [SHARED, LIST] = [{}, [0]];
+  const SHARED = {};
+  const LIST = [0];
   /** The collection is sorted, and its mark tells whether 1 came first. */
   const marked = (usual: () => unknown, other: () => unknown, isOther: (x: never) => boolean) =>
     collection<{ all: readonly number[]; mark: unknown }>({

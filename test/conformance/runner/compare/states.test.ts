@@ -95,22 +95,20 @@ describe('similar values', () => {
 
 test("a state's key ignores the order of fields, map entries and set elements, but its form does not", () => {
   const hash = new CodeHash();
-  const [ab, ba] = [
-    {
-      m: new Map([
-        ['a', 1],
-        ['b', 2],
-      ]),
-      s: new Set([1, 2]),
-    },
-    {
-      s: new Set([2, 1]),
-      m: new Map([
-        ['b', 2],
-        ['a', 1],
-      ]),
-    },
-  ];
+  const ab = {
+    m: new Map([
+      ['a', 1],
+      ['b', 2],
+    ]),
+    s: new Set([1, 2]),
+  };
+  const ba = {
+    s: new Set([2, 1]),
+    m: new Map([
+      ['b', 2],
+      ['a', 1],
+    ]),
+  };
   expect(hash.keyOf(ab)).toEqual(hash.keyOf(ba));
   expect(hash.of(ab)).not.toEqual(hash.of(ba));
   expect(hash.keyOf([1, 2])).not.toEqual(hash.keyOf([2, 1]));

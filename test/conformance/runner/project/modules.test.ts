@@ -12,7 +12,8 @@ function load(n: number, { own = 10, extended = 100 } = {}): Model {
 const sumOf = (model: Model): number => model.heap.intVal(constantValue(model, 'Sum'));
 
 it('two models of one specification share the parsed module, but each has its own constants', () => {
-  const [one, two] = [load(1), load(2)];
+  const one = load(1);
+  const two = load(2);
   expect(two.module).toBe(one.module);
   expect([sumOf(one), sumOf(two)]).toEqual([111, 112]);
 });

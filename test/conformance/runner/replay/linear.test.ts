@@ -119,15 +119,22 @@ describe('a trace binding', () => {
   test.each(Array.from({ length: 40 }, (_, i) => SEED + i))('finds exactly the planted bug in the combination of seed %i', async (seed) => {
     const random = new Random(seed);
     const flip = (): boolean => random.below(2) === 0;
-    const [isAsync, hasActionOf, hasChoices, hasUnnamed, hasCopy, hasKey] = [flip(), flip(), flip(), flip(), flip(), flip()];
+    const isAsync = flip();
+    const hasActionOf = flip();
+    const hasChoices = flip();
+    const hasUnnamed = flip();
+    const hasCopy = flip();
+    const hasKey = flip();
     const states: State[] = [['init', { s: { sum: 0, steps: 0, note: 'new', reply: 'none' } }]];
     const totals = { sum: 0, steps: 0, reply: 'none' };
     while (totals.steps < 25) {
-      const [type, n] = [flip() ? 'Add' : 'Get', 1 + random.below(3)];
+      const type = flip() ? 'Add' : 'Get';
+      const n = 1 + random.below(3);
       Object.assign(totals, { steps: totals.steps + 1 }, type === 'Add' ? { sum: totals.sum + n } : { reply: `sum ${totals.sum}` });
       states.push([hasUnnamed && flip() ? '' : type, { s: { ...totals, note: type } }, type === 'Add' ? { n } : {}]);
     }
-    const [bugAt, isInReply] = [1 + random.below(25), flip()];
+    const bugAt = 1 + random.below(25);
+    const isInReply = flip();
     const bindingWith = (wrong: number) =>
       traceBinding<{ sum: number; steps: number }>({
         create: () => ({ sum: 0, steps: 0 }),

@@ -50,7 +50,9 @@ beforeAll(async () => {
   const accounts = (): object => ({ accounts: { '#map': [...balances].map(([name, balance]) => [name, { balance, kind: 'giro' }]) } });
   const states: State[] = [['init', accounts()]];
   while (states.length <= STEPS) {
-    const [payer, payee, amount] = [random.pick(names) ?? '', random.pick(names) ?? '', 1 + random.below(9)];
+    const payer = random.pick(names) ?? '';
+    const payee = random.pick(names) ?? '';
+    const amount = 1 + random.below(9);
     balances.set(payer, (balances.get(payer) ?? 0) - amount).set(payee, (balances.get(payee) ?? 0) + amount);
     states.push(['transfer', accounts(), { payer, payee, amount }]);
   }

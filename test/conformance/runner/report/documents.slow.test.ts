@@ -7,7 +7,9 @@ const SPEC_ONLY: Edit = ['Door.tla', 'Close == door = "open"', 'Close == door # 
 const CODE_ONLY: Edit = ['Door.tla', 'Close == door = "open"', 'Close == door = "ajar"'];
 const ELSEWHERE: Edit = ['Door.tla', '/\\ door\' = "shut"', '/\\ door\' = "locked"'];
 const INITIAL: Edit = ['Door.tla', 'Init == door = "shut"', 'Init == door = "open"'];
-const [shut, open, locked] = ['"shut"', '"open"', '"locked"'];
+const shut = '"shut"';
+const open = '"open"';
+const locked = '"locked"';
 
 describe('conform --json', () => {
   test.for([

@@ -17,8 +17,11 @@ function lines(h: Heap, left: number, right: number): readonly string[] {
 
 describe('differences', () => {
   const h = new Heap();
-  const [one, two, three] = [h.int(1), h.int(2), h.int(3)];
-  const [a, b] = [h.model('a1'), h.model('a2')];
+  const one = h.int(1);
+  const two = h.int(2);
+  const three = h.int(3);
+  const a = h.model('a1');
+  const b = h.model('a2');
 
   test.each<[string, number, number, readonly string[]]>([
     ['none', setOf(h, one, two), setOf(h, two, one), []],

@@ -5,7 +5,8 @@ import { spaceTime } from '../../../../conformance/runner/report/space-time.ts';
 import { recOf, setOf } from '../../checker/values/support.ts';
 
 const h = new Heap();
-const [a, b] = [h.model('a'), h.model('b')];
+const a = h.model('a');
+const b = h.model('b');
 
 /** Two processes that count, and a network. */
 function state(counts: readonly [number, number], messages: readonly number[]): readonly number[] {
@@ -54,7 +55,8 @@ test('the space-time diagram draws no arrow for a message that is removed by a p
 });
 
 test('the space-time diagram draws no arrow if a step could have received either of two messages', () => {
-  const [ping, other] = [message('Ping', b), recOf(h, { type: h.str('Ping'), to: b, n: h.int(2) })];
+  const ping = message('Ping', b);
+  const other = recOf(h, { type: h.str('Ping'), to: b, n: h.int(2) });
   const path = (kept: readonly number[], ...handle: readonly number[]) =>
     spaceTime(
       h,

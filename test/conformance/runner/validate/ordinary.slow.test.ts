@@ -53,7 +53,8 @@ function isExplained(
 ): boolean {
   const tried = new Set<string>();
   const search = (s: State, at: number, gap: number, before: boolean): boolean => {
-    const [line, wasBad] = [lines[at], before || isBad(s)];
+    const line = lines[at];
+    const wasBad = before || isBad(s);
     if (line === undefined) return wanted(wasBad);
     const key = JSON.stringify([s, at, gap, wasBad]);
     if (tried.has(key)) return false;

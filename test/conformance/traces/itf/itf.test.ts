@@ -14,7 +14,8 @@ describe('values', () => {
   test("a random TLA+ value is unchanged after it is encoded as ITF (Apalache's JSON trace format) and decoded again", () => {
     fc.assert(
       fc.property(anyTree, (tree) => {
-        const [h, other] = [new Heap(), new Heap()];
+        const h = new Heap();
+        const other = new Heap();
         const id = build(h, tree);
         const text = JSON.stringify(encodeValue(h, id));
         expect(decode(h, text)).toBe(id);

@@ -79,7 +79,8 @@ test.each([
   ['the code around the arms', 'match(input)', 'match(s)', []],
 ])('`lockstep review` identifies which arms of a pattern match an edit has changed (edited: %s)', (_, before, after, types) => {
   const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
-  const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
+  const old = stepOf(PROTOCOL);
+  const now = stepOf(PROTOCOL.replace(before, after));
   expect(changedArms(old, now)).toEqual(types);
   expect(old.meaning).not.toBe(now.meaning);
 });

@@ -46,7 +46,10 @@ export const desk = anyBinding({
   return new Dial(files, { 'node_modules/lockstep-consensus': fileURLToPath(new URL('../../../..', import.meta.url)) });
 }
 
-const [LEAST, SORTED, FIRST, LAST] = ['Math.min(...all)', 'all.sort()[0]', 'all[0]', 'all.at(-1)'];
+const LEAST = 'Math.min(...all)';
+const SORTED = 'all.sort()[0]';
+const FIRST = 'all[0]';
+const LAST = 'all.at(-1)';
 
 test.each<[string, string, number, boolean, RegExp]>([
   [LEAST, FIRST, 3, false, /^REFUTED 1 action changed \(Serve\)/m],

@@ -30,7 +30,8 @@ export function sortsOfModel({ module, values, heap, modelValues }: Model, const
     sorts.set(name, type.name);
   };
   for (const constant of module.constants) {
-    const [value, type] = [values.get(constant), constants.get(constant.name)];
+    const value = values.get(constant);
+    const type = constants.get(constant.name);
     if (value !== undefined && type !== undefined) visit(value, readType(type));
   }
   return sorts;

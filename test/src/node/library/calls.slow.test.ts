@@ -9,7 +9,8 @@ const latest = { members: ['a'], initial: null as unknown, apply: (_: unknown, s
 describe.each(PROTOCOLS)('with %s', (protocol) => {
   async function ledByA() {
     const cluster = createTestCluster({ ...sum, protocol });
-    const [a, b] = [cluster.member('a'), cluster.member('b')];
+    const a = cluster.member('a');
+    const b = cluster.member('b');
     await a.transferLeadership('a');
     await a.submit(1);
     await cluster.settle();

@@ -107,10 +107,8 @@ it.each<[string, Batch, readonly number[]]>([
   ['has no effect', [{ version: 2, initial: null, floor: 2 }], [1]],
   ['is replayed as commit bb10dfab applied it, if that release migrated', [{ version: 2, initial: null }], [1, 2]],
 ])('after a migration and a snapshot, and without the previous version, a batch of version 1 %s', (_, migration, state) => {
-  const [{ app }, { app: alone }] = [
-    prepare(second as Machine<readonly number[], number>),
-    prepare({ ...shifted(2000), version: 2 } as Machine<readonly number[], number>),
-  ];
+  const { app } = prepare(second as Machine<readonly number[], number>);
+  const { app: alone } = prepare({ ...shifted(2000), version: 2 } as Machine<readonly number[], number>);
   const log: readonly Batch[] = [['[]', 1001], migration, [{ version: 2, initial: null, floor: 2 }]];
   const box = log.reduce((before, batch) => app.machine.execute(before, batch).value, app.machine.init);
   const loaded = alone.load([...app.save(box)]) ?? expect.fail('no state');

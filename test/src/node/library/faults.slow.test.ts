@@ -19,10 +19,12 @@ it.each(PROTOCOLS)(
         apply: (list, item: string) => ({ state: [...list, item], result: list.length }),
       });
       const names = ['a', 'b', 'c'];
-      const [places, lost] = [new Map<string, number>(), new Set<string>()];
+      const places = new Map<string, number>();
+      const lost = new Set<string>();
       const calls: Promise<unknown>[] = [];
       const order = new Map<unknown, string[]>();
-      let [count, acknowledged] = [0, 0];
+      let count = 0;
+      let acknowledged = 0;
       const tolerate = (error: unknown): void => expect(error).toBeInstanceOf(ReplicationError);
       for (const [kind, i, j, pause] of plan) {
         const [name = '', other = ''] = [names[i % names.length], names[j % names.length]];

@@ -291,7 +291,8 @@ it("a listener for a member's state changes is called after a command, but not o
   await cluster.member('b').transferLeadership('b');
   await cluster.settle();
   const a = cluster.member('a');
-  const [roles, states]: [string[], unknown[]] = [[], []];
+  const roles: string[] = [];
+  const states: unknown[] = [];
   a.on('role', ({ role, leader }) => roles.push(`${role} ${leader}`));
   const off = a.on('state', (state) => states.push(state));
   await a.transferLeadership('a');

@@ -97,7 +97,8 @@ describe('a state without a codec', () => {
     ['a long list', () => range(30_000, (n) => [n / 7])],
     ['a long key and a long string, deep down', () => nested(MAX_DEPTH - 1, { ['k'.repeat(300_000)]: '😀'.repeat(200_000) })],
   ])('a large state is split into snapshot pieces of bounded size (a state with %s)', (_, create) => {
-    const [app, state] = [appOf<unknown>(0), frozen(create())];
+    const app = appOf<unknown>(0);
+    const state = frozen(create());
     const texts = Array.from(app.save({ state }), (piece) => JSON.stringify(piece));
     expect(texts.length).toBeGreaterThan(2);
     expect(Math.max(...texts.map(({ length }) => length))).toBeLessThan(140_000);
@@ -127,7 +128,8 @@ describe('a state with a codec', () => {
   const codec: Codec<Counters> = { encode: (map) => [...map], decode: (pairs: [number, { count: number }][]) => new Map(pairs) };
 
   it('a snapshot of a mutable Map holds the values from when saving began, even if the Map changes during the save', () => {
-    const [app, state] = [appOf(new Map(), codec), new Map(range(20_000, (n) => [n, { count: 0 }]))];
+    const app = appOf(new Map(), codec);
+    const state = new Map(range(20_000, (n) => [n, { count: 0 }]));
     const pieces: unknown[] = [];
     for (const piece of app.save({ state })) {
       for (const counter of state.values()) counter.count += 1;

@@ -12,7 +12,9 @@ import { useLoopClock } from '../loop-clock.ts';
 
 const list = { initial: [] as string[], apply: (items: string[], item: string) => ({ state: [...items, item] }) };
 const running: { stop(): Promise<void> }[] = [];
-let [scratch, ports, logged] = ['', [] as readonly number[], ''];
+let scratch = '';
+let ports = [] as readonly number[];
+let logged = '';
 
 useLoopClock();
 beforeEach(async () => {
@@ -49,7 +51,8 @@ it.each(PROTOCOLS)(
     await a.snapshot();
     await b.submit('y');
     await a.read();
-    const [source, fresh] = [join(scratch, 'old/a'), options('new', 'a', 'a', protocol)];
+    const source = join(scratch, 'old/a');
+    const fresh = options('new', 'a', 'a', protocol);
     await expect(restore(source, fresh)).rejects.toThrow('in use');
     await stopAll();
     await expect(restore(source, { ...fresh, apply: (state) => ({ state }) })).rejects.toMatchObject({ name: 'DivergenceError' });
@@ -81,7 +84,9 @@ it('restore() from a MultiPaxos log with a missing slot still recovers the comma
 });
 
 it('restore() loads an exported snapshot into an empty folder and migrates its state to the new version', async () => {
-  const [file, copy, fresh] = [join(scratch, 'snapshot'), join(scratch, 'copy'), options('new', 'a')];
+  const file = join(scratch, 'snapshot');
+  const copy = join(scratch, 'copy');
+  const fresh = options('new', 'a');
   const items = ['é\n\u2028\ud800', 'x'.repeat(300_000)];
   const a = await kept(replicate(options('old', 'a')));
   for (const item of items) await a.submit(item);
@@ -133,7 +138,8 @@ it('a folder whose apply() was not deterministic can be restored only with diges
 });
 
 it('only restore() opens the folder of an aborted restore, and of two concurrent calls one succeeds', async () => {
-  const [file, fresh] = [join(scratch, 'snapshot'), options('new', 'a')];
+  const file = join(scratch, 'snapshot');
+  const fresh = options('new', 'a');
   const old = createTestCluster(list).member('a');
   await old.submit('x');
   await old.exportSnapshot(file);

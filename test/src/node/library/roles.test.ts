@@ -27,7 +27,8 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
 
   it('a server that has failed or stopped reports no leader and no sync source in any group', () => {
     const operated = new Operated(protocol, { heartbeat: 300 });
-    const [failed, stopped] = [operated.server(operated.leader), operated.server(operated.followers[0] ?? '')];
+    const failed = operated.server(operated.leader);
+    const stopped = operated.server(operated.followers[0] ?? '');
     failed.fail(new Error('the disk is full'));
     stopped.stop(() => {});
     operated.cluster.run(10);

@@ -21,7 +21,8 @@ let isAsleep = false;
 
 /** Wraps the file functions. A folder is slow if its name begins with `share`. */
 function interceptFiles(): void {
-  const [plain, promised] = [fs as unknown as Functions, fs.promises as unknown as Functions];
+  const plain = fs as unknown as Functions;
+  const promised = fs.promises as unknown as Functions;
   const descriptors = new Set<unknown>();
   const isSlow = (target: unknown): boolean => descriptors.has(target) || String(target).startsWith(join(scratch, 'share'));
   const awake = (): Promise<void> => new Promise((resolve) => (isAsleep ? held.push(resolve) : resolve()));
@@ -94,7 +95,8 @@ it('exports to slow folders leave threads for commands and for other exports', a
 });
 
 it('an export finishes although its folder answers only after the member has stopped', async () => {
-  const [a, file] = [await start('a'), join(scratch, 'share/backup')];
+  const a = await start('a');
+  const file = join(scratch, 'share/backup');
   await a.submit(1);
   isAsleep = true;
   const exported = a.exportSnapshot(file);
@@ -105,7 +107,8 @@ it('an export finishes although its folder answers only after the member has sto
 });
 
 it('the slow export of a stopped member does not replace a later state', async () => {
-  const [a, file] = [await start('a'), join(scratch, 'share/backup')];
+  const a = await start('a');
+  const file = join(scratch, 'share/backup');
   await a.submit(1);
   isAsleep = true;
   const exported = a.exportSnapshot(file);
@@ -120,7 +123,8 @@ it('the slow export of a stopped member does not replace a later state', async (
 });
 
 it('the export of a stopped member keeps a later state whose draft is renamed just before it would be deleted', async () => {
-  const [a, file] = [await start('a'), join(scratch, 'share/backup')];
+  const a = await start('a');
+  const file = join(scratch, 'share/backup');
   await a.submit(1);
   isAsleep = true;
   const older = a.exportSnapshot(file);

@@ -28,7 +28,8 @@ function reloaded<T>(x: T): T {
 }
 
 it('a SortedMap agrees with a Map while it grows and shrinks, and neither its order nor its digest depends on its history', () => {
-  let [map, seed] = [keyed.initial, 1];
+  let map = keyed.initial;
+  let seed = 1;
   const model = new Map<string, unknown>();
   const versions: [Values, Put[]][] = [];
   const anyKey = (): string => {
@@ -61,7 +62,8 @@ it('keys and undefined values behave as in a JSON object', () => {
 
 it('deep comparisons and digests see the entries of a map', () => {
   const map = frozen(filled(100, 1));
-  const [same, other] = [map.with('k', 1).without('k'), frozen(map.with('k7', 2))];
+  const same = map.with('k', 1).without('k');
+  const other = frozen(map.with('k7', 2));
   expect([isDeepStrictEqual(map, same), isDeepStrictEqual(map, other), anyDifference(map, other, 's')]).toEqual([true, false, 's.k7']);
   expect(map).toEqual(same);
   expect(map).not.toEqual(other);

@@ -130,7 +130,8 @@ describe('a cluster of servers', () => {
 
 describe('starting a server', () => {
   it('a restarting server finishes startup without waiting to load a newer snapshot that the leader sends', async () => {
-    let [loads, isSlow] = [0, () => false];
+    let loads = 0;
+    let isSlow = () => false;
     const loader = () => {
       const pieces: unknown[] = [];
       const add = (piece: unknown): boolean => {

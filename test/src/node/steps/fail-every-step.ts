@@ -76,7 +76,8 @@ async function runAndRetry<C extends Cluster<Service>>(cluster: C, operation: Op
 type Scenario = (setting: Setting) => Promise<void>;
 
 async function trial(scenario: Scenario, protocol: ProtocolName, fault?: Fault): Promise<System> {
-  const [system, root] = [new System(fault), mkdtempSync(join(SCRATCH, 'lockstep-steps-'))];
+  const system = new System(fault);
+  const root = mkdtempSync(join(SCRATCH, 'lockstep-steps-'));
   await scenario({ system, root, protocol }).catch((error) => system.problems.push(String(error)));
   for (const process of system.processes) process.kill();
   rmSync(root, { recursive: true, force: true });

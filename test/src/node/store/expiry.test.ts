@@ -33,10 +33,8 @@ function ask(cluster: Cluster, op: StoreOp, milliseconds = 100): unknown {
 
 const get: StoreOp = { type: 'get', key: 'a' };
 const set: StoreOp = { type: 'put', key: 'a', value: '1', due: { after: 1000 } };
-const [one, none] = [
-  { type: 'value', value: '1' },
-  { type: 'value', value: null },
-];
+const one = { type: 'value', value: '1' };
+const none = { type: 'value', value: null };
 
 /** A read of a key that was set earlier: when it began and ended, and whether the key had expired. */
 interface Seen {

@@ -89,7 +89,8 @@ it('copies are dropped for as long as a slow link needs, and for one election ti
 });
 
 it.each([1, 2, 3])('a message of 100 parts crosses a link that loses, repeats and reorders packets (seed %i)', (seed) => {
-  const [pair, random] = [new Pair(), randomOf(seed, 'link')];
+  const pair = new Pair();
+  const random = randomOf(seed, 'link');
   pair.a.send('b', [note('abc', 10_000)]);
   pair.run(1);
   const copies = (item: unknown) => Array(random.pick([0, 1, 1, 1, 2])).fill(item);

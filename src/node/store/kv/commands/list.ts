@@ -44,7 +44,8 @@ function pop(side: Side): Call['run'] {
 
 /** Converts an inclusive Redis range, whose negative indices count from the end, to a half-open range. */
 export function rangeOf(first: string, last: string, length: number): readonly [from: number, to: number] {
-  const [start, stop] = [integer(first), integer(last)];
+  const start = integer(first);
+  const stop = integer(last);
   const from = Math.max(0, start < 0 ? length + start : start);
   const to = Math.min(length, (stop < 0 ? length + stop : stop) + 1);
   return from >= to ? [0, 0] : [from, to];
@@ -67,7 +68,8 @@ function trim(keys: Keys, [key = '', first = '', last = '']: readonly string[]):
 function set(keys: Keys, [key = '', index = '', value = '']: readonly string[]): Said {
   const items = itemsAt(keys, key);
   if (items === undefined) throw new Refusal('no such key');
-  const [n, length] = [integer(index), lengthOf(items)];
+  const n = integer(index);
+  const length = lengthOf(items);
   const at = n < 0 ? length + n : n;
   if (at < 0 || at >= length) throw new Refusal('index out of range');
   place(keys, key, replaced(items, at, value));
@@ -119,9 +121,12 @@ function index(keys: Keys, [key = '', text = '']: readonly string[]): Said {
 
 /** Parses the options of `LPOS`. */
 function optionsOfPosition(words: readonly string[]): { readonly rank: number; readonly count?: number; readonly most: number } {
-  let [rank, count, most]: [number, number | undefined, number] = [1, undefined, 0];
+  let rank: number = 1;
+  let count: number | undefined = undefined;
+  let most: number = 0;
   for (let n = 0; n < words.length; n += 2) {
-    const [name, text] = [words[n]?.toUpperCase(), words[n + 1]];
+    const name = words[n]?.toUpperCase();
+    const text = words[n + 1];
     if (text === undefined) throw new Refusal(SYNTAX);
     if (name === 'RANK') {
       rank = integer(text);

@@ -71,7 +71,8 @@ function* repeated(table: HashTable, size: number, count: number, chance: Chance
  * @param count the maximum number of distinct entries. If it is negative, exactly `-count` entries are drawn with repetition.
  */
 export function drawn(table: HashTable, count: number, seed: number, show: (entry: Entry) => readonly string[]): readonly string[] {
-  const [chance, size] = [new Chance(seed), countOf(table)];
+  const chance = new Chance(seed);
+  const size = countOf(table);
   if (count >= 0) return several(table, size, count, chance).flatMap(show);
   const said: string[] = [];
   let length = 0;

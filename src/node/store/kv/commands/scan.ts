@@ -32,7 +32,8 @@ interface Options {
 function optionsOf(words: readonly string[]): Options {
   let options: Options = { count: 10, isWanted: () => true };
   for (let n = 0; n < words.length; n += 2) {
-    const [name, value] = [words[n]?.toUpperCase(), words[n + 1]];
+    const name = words[n]?.toUpperCase();
+    const value = words[n + 1];
     if (value === undefined) throw new Refusal(SYNTAX);
     if (name === 'COUNT') {
       const count = integer(value, NO_INTEGER);

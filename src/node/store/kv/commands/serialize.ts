@@ -135,7 +135,9 @@ const FORMS: { readonly [T in StructureType]: Form<Of<T>> } = {
     head: ({ last, removed, added }) => [last, removed, added],
     add: (before, { from, items, head }) => {
       const [last, removed, added]: readonly unknown[] = Array.isArray(head) ? head : [before?.last, before?.removed, before?.added];
-      const [end, gone, own] = [idIn(last), idIn(removed), items.filter((x) => !isGroupItem(x))];
+      const end = idIn(last);
+      const gone = idIn(removed);
+      const own = items.filter((x) => !isGroupItem(x));
       const entries = all(own, entryIn);
       if (end === undefined || gone === undefined || !isCount(added) || entries === undefined) return undefined;
       const longer = extended(before?.entries, from, entries);
@@ -154,7 +156,9 @@ function sizeOf(x: unknown): number {
 /** Splits a structure into parts of about `length` characters. */
 export function* partsOf(value: Structure, length: number): Generator<Part> {
   const { items, head }: Form<Structure> = FORMS[value.type];
-  let [part, from, size]: [unknown[], number, number] = [[], 0, 0];
+  let part: unknown[] = [];
+  let from: number = 0;
+  let size: number = 0;
   const about = head === undefined ? {} : { head: head(value) };
   for (const item of items(value)) {
     if (size >= length) {

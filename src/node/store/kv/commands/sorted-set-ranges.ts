@@ -40,7 +40,8 @@ function scoreBound(word: string): Bound {
 function nameBound(word: string): Bound {
   if (word === '-') return { isBelow: () => false, isAbove: () => true };
   if (word === '+') return { isBelow: () => true, isAbove: () => false };
-  const [isOpen, name] = [word.startsWith('('), word.slice(1)];
+  const isOpen = word.startsWith('(');
+  const name = word.slice(1);
   if (!isOpen && !word.startsWith('[')) throw new Refusal(NO_NAMES);
   return {
     isBelow: ({ key }) => key < name || (isOpen && key === name),
@@ -73,7 +74,8 @@ function leading(items: Iterable<Scored>, isSo: (one: Scored) => boolean): numbe
 function betweenNames(min: Bound, max: Bound): Range {
   return (order, isBackwards = false) => {
     const end = lengthOf(order) - 1;
-    const [first, last] = [itemAt(order, 0), itemAt(order, end)];
+    const first = itemAt(order, 0);
+    const last = itemAt(order, end);
     if (first === undefined || last === undefined || first.score === last.score) return between(min, max)(order);
     if (min.isBelow(last) || max.isAbove(first)) return [0, 0];
     if (isBackwards) {
@@ -127,7 +129,9 @@ interface Options {
 
 function optionsOf(words: readonly string[], own: Ranging): Options {
   let { by, isBackwards } = own;
-  let [hasScores, offset, limit] = [false, 0, -1];
+  let hasScores = false;
+  let offset = 0;
+  let limit = -1;
   for (let n = 0; n < words.length; n++) {
     const option = words[n]?.toUpperCase();
     if (option === 'WITHSCORES' && !own.isStored) hasScores = true;

@@ -67,7 +67,8 @@ function optionsOf(words: readonly string[], count: number, operation: Operation
   let options: Options = { weights: undefined, aggregate: 'SUM', hasScores: false, limit: 0 };
   const isScored = operation !== 'diff' && !isCounted;
   for (let n = 0; n < words.length; n++) {
-    const [option, left] = [words[n]?.toUpperCase(), words.length - n - 1];
+    const option = words[n]?.toUpperCase();
+    const left = words.length - n - 1;
     if (option === 'WEIGHTS' && isScored && left >= count) {
       options = { ...options, weights: words.slice(n + 1, n + 1 + count).map((word) => double(word, 'weight value is not a float')) };
       n += count;

@@ -93,7 +93,9 @@ function optionsOf(words: readonly string[]): readonly Option[] {
 }
 
 function check(options: Options, count: number): void {
-  const [isNew, isGreater, isLess] = [options.has('NX'), options.has('GT'), options.has('LT')];
+  const isNew = options.has('NX');
+  const isGreater = options.has('GT');
+  const isLess = options.has('LT');
   if (isNew && options.has('XX')) throw new Refusal('XX and NX options at the same time are not compatible');
   if ((isNew && (isGreater || isLess)) || (isGreater && isLess))
     throw new Refusal('GT, LT, and/or NX options at the same time are not compatible');
@@ -117,7 +119,9 @@ function add(keys: Keys, [key = '', ...words]: readonly string[], own: readonly 
   check(options, pairs.length / 2);
   const scores = pairs.filter((_, n) => n % 2 === 0).map((text) => double(text));
   const before = keys.get(key, 'zset');
-  let [set, changed, last]: [SortedSet | undefined, number, number | undefined] = [before, 0, undefined];
+  let set: SortedSet | undefined = before;
+  let changed: number = 0;
+  let last: number | undefined = undefined;
   for (const [n, given] of scores.entries()) {
     const member = pairs[2 * n + 1] ?? '';
     const score = scoreOf(memberOf(set, member)?.score, given, options);

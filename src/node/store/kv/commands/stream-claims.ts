@@ -18,7 +18,8 @@ function groupAt(keys: Keys, key: string, name: string): readonly [Stream, Group
 
 /** The summary form of XPENDING: the count, the ID range and the count per consumer. */
 function summary({ pending, consumers }: Group): Said {
-  const [first, last] = [itemAt(pending, 0), itemAt(pending, lengthOf(pending) - 1)];
+  const first = itemAt(pending, 0);
+  const last = itemAt(pending, lengthOf(pending) - 1);
   if (first === undefined || last === undefined) return [0, null, null, { none: 'list' }];
   const owners = [...itemsOf(consumers)].filter((one) => one.pending !== undefined);
   return [lengthOf(pending), idText(first.id), idText(last.id), owners.map((one) => [one.name, String(lengthOf(one.pending))])];
@@ -114,7 +115,8 @@ function claim(keys: Keys, [key = '', name = '', consumer = '', idle = '', ...wo
   let group = compareIds(wanted.last, before.last) > 0 ? { ...before, last: wanted.last } : before;
   const said: Said[] = [];
   for (const id of ids) {
-    const [entry, old] = [entryAt(stream.entries, id), pendingAt(group, id)];
+    const entry = entryAt(stream.entries, id);
+    const old = pendingAt(group, id);
     if (entry === undefined) group = settled(group, id);
     else if (old === undefined ? wanted.isForced : least <= 0 || keys.now - old.at >= least) {
       const one = old ?? { id, consumer, at: keys.now, count: 1 };
@@ -127,9 +129,11 @@ function claim(keys: Keys, [key = '', name = '', consumer = '', idle = '', ...wo
 }
 
 function searchIn(words: readonly string[]): { readonly count: number; readonly onlyIds: boolean } {
-  let [count, onlyIds] = [100, false];
+  let count = 100;
+  let onlyIds = false;
   for (let n = 0; n < words.length; n++) {
-    const [option, next] = [words[n]?.toUpperCase(), words[n + 1]];
+    const option = words[n]?.toUpperCase();
+    const next = words[n + 1];
     if (option === 'COUNT' && next !== undefined) {
       count = atLeast(1, next, 'COUNT must be > 0');
       n += 1;
@@ -149,7 +153,8 @@ function claimNext(keys: Keys, [key = '', name = '', consumer = '', idle = '', s
   const { count: most, onlyIds } = searchIn(words);
   const [stream, before] = groupAt(keys, key, name);
   let group = before;
-  const [said, gone]: [Said[], Said[]] = [[], []];
+  const said: Said[] = [];
+  const gone: Said[] = [];
   const [from] = placesIn(before.pending, range);
   let next = from;
   for (const one of itemsOf(before.pending, from)) {

@@ -71,7 +71,8 @@ function remove(keys: Keys, [key = '', ...words]: readonly string[]): Said {
 function countIn(words: readonly string[]): number {
   let count = Number.POSITIVE_INFINITY;
   for (let n = 0; n < words.length; n += 2) {
-    const [name, text] = [words[n]?.toUpperCase(), words[n + 1]];
+    const name = words[n]?.toUpperCase();
+    const text = words[n + 1];
     if (name !== 'COUNT' || text === undefined) throw new Refusal(SYNTAX);
     count = Math.max(0, integer(text));
   }
@@ -117,9 +118,11 @@ function read(keys: Keys, words: readonly string[]): Said {
 /** `XSETID` */
 function setId(keys: Keys, [key = '', text = '', ...words]: readonly string[]): Said {
   const id = idIn(text);
-  let [added, removed]: [number | undefined, StreamId] = [undefined, NO_ID];
+  let added: number | undefined = undefined;
+  let removed: StreamId = NO_ID;
   for (let n = 0; n < words.length; n += 2) {
-    const [name, value] = [words[n]?.toUpperCase(), words[n + 1]];
+    const name = words[n]?.toUpperCase();
+    const value = words[n + 1];
     if (value === undefined) throw new Refusal(SYNTAX);
     if (name === 'ENTRIESADDED') {
       added = integer(value);

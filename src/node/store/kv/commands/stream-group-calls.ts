@@ -25,9 +25,11 @@ const noGroup = (key: string, name: string): Refusal => new Refusal(`NOGROUP No 
 
 /** Parses the options of `XGROUP CREATE` and `XGROUP SETID`. */
 function optionsIn(part: string, words: readonly string[]): { readonly read: number | undefined; readonly creates: boolean } {
-  let [read, creates]: [number | undefined, boolean] = [undefined, false];
+  let read: number | undefined = undefined;
+  let creates: boolean = false;
   for (let n = 0; n < words.length; n++) {
-    const [option, next] = [words[n]?.toUpperCase(), words[n + 1]];
+    const option = words[n]?.toUpperCase();
+    const next = words[n + 1];
     if (option === 'MKSTREAM' && part.toLowerCase() === 'create') creates = true;
     else if (option === 'ENTRIESREAD' && next !== undefined) {
       const count = integer(next);
@@ -108,7 +110,8 @@ function readAgain(stream: Stream, before: Group, consumer: string, after: Strea
   let group = before;
   const own = consumerOf(before, consumer)?.pending;
   const found = [...itemsOf(slice(own, ...placesAfter(own, after, count)))].map(({ id }): Said => {
-    const [entry, pending] = [entryAt(stream.entries, id), pendingAt(group, id)];
+    const entry = entryAt(stream.entries, id);
+    const pending = pendingAt(group, id);
     if (entry === undefined || pending === undefined) return [idText(id), { none: 'list' }];
     group = owed(group, { ...pending, at: now, count: oneMore(pending.count) });
     return entrySaid(entry);
@@ -130,7 +133,8 @@ function read(keys: Keys, words: readonly string[]): Said {
     return text === '>' ? undefined : idIn(text);
   });
   const named = streams.flatMap(([key], n): readonly Said[] => {
-    const [id, stream] = [after[n], keys.get(key, 'stream')];
+    const id = after[n];
+    const stream = keys.get(key, 'stream');
     const group = groupOf(stream, name);
     if (stream === undefined || group === undefined) return [];
     if (id === undefined && entriesAfter(stream, group.last, 1).length === 0) return [];
@@ -205,7 +209,8 @@ function groupFully(stream: Stream, group: Group, count: number): Said {
 
 function streamSaid(stream: Stream, count: number | undefined): Said {
   const { entries, last, removed, added, groups } = stream;
-  const [length, oldest] = [lengthOf(entries), itemAt(entries, 0)];
+  const length = lengthOf(entries);
+  const oldest = itemAt(entries, 0);
   const newest = itemAt(entries, length - 1);
   const nodes = Math.ceil(length / NODE);
   const head = [

@@ -38,7 +38,9 @@ export function readRequest(name: 'xread' | 'xreadgroup', words: readonly string
     if (name === 'xread') throw new Refusal(`The ${option} option is only supported by XREADGROUP. You called XREAD instead.`);
   };
   for (let n = 0; n < words.length; n++) {
-    const [option, word, next] = [words[n]?.toUpperCase(), words[n + 1], words[n + 2]];
+    const option = words[n]?.toUpperCase();
+    const word = words[n + 1];
+    const next = words[n + 2];
     if (option === 'BLOCK' && word !== undefined) {
       found.block = timeoutIn(word);
       n += 1;

@@ -21,7 +21,8 @@ function typeOf(value: Value | undefined): string {
 
 function rename(keys: Keys, from: string, to: string, mustBeFree: boolean): Said {
   const { store } = keys;
-  const [value, due] = [store.value(from), store.due(from)];
+  const value = store.value(from);
+  const due = store.due(from);
   if (value === undefined) throw new Refusal('no such key');
   if (mustBeFree && store.has(to)) return 0;
   if (from !== to) {

@@ -17,7 +17,8 @@ const leafOf = (pairs: number[]): Pairs => ({ nodes: undefined, count: pairs.len
 function leavesFor(pairs: number[]): Pairs | Split<Pairs> {
   if (pairs.length <= 2 * MAX_PAIRS) return leafOf(pairs);
   const middle = 2 * (pairs.length >>> 2);
-  const [due, hash] = [pairs[middle] ?? 0, pairs[middle + 1] ?? 0];
+  const due = pairs[middle] ?? 0;
+  const hash = pairs[middle + 1] ?? 0;
   const at = 2 * (pairsUpTo(pairs, due, hash - 1) || pairsUpTo(pairs, due, hash));
   if (at === pairs.length) return leafOf(pairs);
   return { parts: [leafOf(pairs.slice(0, at)), leafOf(pairs.slice(at))], bounds: pairs.slice(at, at + 2) };
@@ -62,7 +63,8 @@ export function firstExpiry(index: Expiries): number {
 
 /** Removes up to `limit` keys that have expired at a time, earliest first, and passes them to `take`. */
 export function withoutExpired(index: Expiries, time: number, limit: number, take: (due: number, hash: number) => void): Expiries {
-  let [rest, left] = [index, limit];
+  let rest = index;
+  let left = limit;
   const shorten = (leaf: Pairs | undefined): Pairs | undefined => {
     const pairs = leaf?.pairs ?? [];
     const count = Math.min(left, pairsUpTo(pairs, time, LAST));

@@ -146,7 +146,9 @@ export function scanned<V>(
   show: (entry: Entry<V>) => readonly string[],
 ): Scanned {
   const found: string[] = [];
-  let [seen, size, last] = [0, 0, -1];
+  let seen = 0;
+  let size = 0;
+  let last = -1;
   for (const entry of entriesOf(table, from)) {
     // A cursor is a hash, so a step cannot end between two keys with the same hash.
     if ((seen >= count || size >= length) && entry.hash !== last) return { found, next: entry.hash, seen };

@@ -98,7 +98,9 @@ function changedPage<V extends Weighed>({ text, changes }: Page<V>, hashes: stri
 function repacked<V>(items: readonly Item<V>[], text: string): Pick<Page<V>, 'items' | 'text'> {
   const parts: string[] = [];
   // Neighbouring ranges are copied together: those from `from` to `to` are not in `parts` yet.
-  let [from, to, end] = [0, 0, 0];
+  let from = 0;
+  let to = 0;
+  let end = 0;
   const ranges = items.map((item): Item<V> => {
     if (typeof item === 'object') return item;
     const length = lengthOf(item);
@@ -171,7 +173,8 @@ function packed<V extends Weighed>(entries: readonly Entry<V>[]): Page<V> {
 export function pagesOf<V extends Weighed>(entries: readonly Entry<V>[]): Page<V> | Split<Page<V>> {
   if (entries.length <= MAX_COUNT) return packed(entries);
   const step = Math.ceil(entries.length / Math.ceil(entries.length / MAX_COUNT));
-  const [parts, bounds]: [Page<V>[], number[]] = [[], []];
+  const parts: Page<V>[] = [];
+  const bounds: number[] = [];
   for (let from = 0, to = 0; from < entries.length; from = to) {
     to = from + step;
     while (to < entries.length && entries[to]?.hash === entries[to - 1]?.hash) to += 1;
@@ -225,8 +228,11 @@ export function flattened(page: Page<Weighed>): FlatPage | undefined {
 
 /** The inverse of `flattened`, for untrusted data. Returns `undefined` if the lengths do not fit the text, or the entries are out of order. */
 export function unflattened(text: string, lengths: readonly unknown[]): Page<never> | undefined {
-  const [hashes, items] = [Buffer.allocUnsafe(WORD * lengths.length), new Array<number>(lengths.length)];
-  let [start, previous, highest] = [0, 0, -1];
+  const hashes = Buffer.allocUnsafe(WORD * lengths.length);
+  const items = new Array<number>(lengths.length);
+  let start = 0;
+  let previous = 0;
+  let highest = -1;
   for (let place = 0; place < lengths.length; place++) {
     const length = lengths[place];
     const offset = valueOffset(text, start);

@@ -102,7 +102,8 @@ export function split<T>(s: Sequence<T>, count: number): readonly [first: Sequen
 }
 
 export function itemAt<T>(s: Sequence<T>, place: number): T | undefined {
-  let [node, left] = [s, place];
+  let node = s;
+  let left = place;
   while (node !== undefined) {
     const own = lengthOf(node.before);
     if (left === own) return node.item;
@@ -152,7 +153,8 @@ export function sequenceOf<T>(items: readonly T[], from: number = 0, to: number 
 
 /** Counts the leading items that satisfy a predicate, by binary search. No later item may satisfy it. */
 export function countWhile<T>(s: Sequence<T>, isSo: (item: T) => boolean): number {
-  let [node, count] = [s, 0];
+  let node = s;
+  let count = 0;
   while (node !== undefined) {
     if (isSo(node.item)) [node, count] = [node.after, count + lengthOf(node.before) + 1];
     else node = node.before;
@@ -163,7 +165,8 @@ export function countWhile<T>(s: Sequence<T>, isSo: (item: T) => boolean): numbe
 /** Iterates from an index, forwards or backwards. */
 export function* itemsOf<T>(s: Sequence<T>, from: number = 0, isBackwards: boolean = false): Generator<T, undefined> {
   const way: Tree<T>[] = [];
-  let [node, left] = [s, from];
+  let node = s;
+  let left = from;
   // Collect the nodes on the path down that are still to be visited.
   while (node !== undefined) {
     const own = lengthOf(node.before);

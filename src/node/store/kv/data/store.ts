@@ -32,7 +32,8 @@ const SHORT = 64;
 
 /** Identifies a key's state by its expiry time and its value, the value's digest or its revision. */
 function markOf(stored: Stored): string {
-  const [value, due] = [valueIn(stored), dueIn(stored)];
+  const value = valueIn(stored);
+  const due = dueIn(stored);
   const digest = (text: string): string => `#${createHash('sha256').update(text, 'latin1').digest('base64')}`;
   const text = typeof value !== 'string' ? `@${revisionIn(stored)}` : value.length <= SHORT ? `=${value}` : digest(value);
   return due === NEVER ? text : `${due}${text}`;

@@ -89,7 +89,8 @@ export function typeIn(stored: Stored): StructureType | 'string' {
 /** For a packed hash or set, each call returns a new object. */
 export function valueIn(stored: Stored): Value {
   if (typeof stored !== 'string') return stored.value;
-  const [type, at] = [typeIn(stored), headLength(stored)];
+  const type = typeIn(stored);
+  const at = headLength(stored);
   if (type === 'string') return stored.slice(at);
   const page = pageAt(stored, at + NUMBER);
   return type === 'hash' ? { type, fields: page } : { type: 'set', members: page };

@@ -77,12 +77,14 @@ export function countBeforeLeaf<L extends Leaf>(tree: Tree<L> | undefined, major
 function grouped<L extends Leaf>(nodes: readonly Tree<L>[], bounds: readonly number[]): Branch<L> | Split<Tree<L>> {
   const branch = (from: number, to: number): Branch<L> => {
     const own = nodes.slice(from, to);
-    const [count, weight] = [own.reduce((sum, node) => sum + node.count, 0), own.reduce((sum, node) => sum + node.weight, 0)];
+    const count = own.reduce((sum, node) => sum + node.count, 0);
+    const weight = own.reduce((sum, node) => sum + node.weight, 0);
     return { nodes: own, count, weight, bounds: bounds.slice(2 * from, 2 * (from + own.length - 1)) };
   };
   if (nodes.length <= WIDTH) return branch(0, nodes.length);
   const step = Math.ceil(nodes.length / Math.ceil(nodes.length / WIDTH));
-  const [parts, between]: [Branch<L>[], number[]] = [[], []];
+  const parts: Branch<L>[] = [];
+  const between: number[] = [];
   for (let from = 0; from < nodes.length; from += step) {
     if (from > 0) between.push(...bounds.slice(2 * from - 2, 2 * from));
     parts.push(branch(from, from + step));

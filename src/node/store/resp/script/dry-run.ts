@@ -79,7 +79,9 @@ export class DryRun {
   /** Returns a function that undoes everything after this call. */
   begin(): () => void {
     const { store, used, written, structured } = this;
-    const [uses, writes, structures] = [used.size, written.length, structured.size];
+    const uses = used.size;
+    const writes = written.length;
+    const structures = structured.size;
     return () => {
       this.store = store;
       written.length = writes;
@@ -143,7 +145,8 @@ export class DryRun {
   }
 
   private changeOf(key: string): readonly StoreKeyOp[] {
-    const [old, value] = [this.before.value(key), this.store.value(key)];
+    const old = this.before.value(key);
+    const value = this.store.value(key);
     const [oldDue, due = NEVER] = [this.before.due(key), this.store.due(key)];
     if (value === undefined) return old === undefined ? [] : [{ type: 'delete', key }];
     if (value === old) return due === oldDue ? [] : [{ type: 'expire', key, due: due === NEVER ? null : { at: due } }];

@@ -212,7 +212,8 @@ export class Lua {
       return 1;
     });
     for (const [n, [name, text]] of this.chunks.entries()) {
-      const [at, named] = [this.put(text), this.put(name)];
+      const at = this.put(text);
+      const named = this.put(name);
       const failed = exports.luaL_loadbuffer(lua, at, text.length, named) !== 0;
       exports.free(named);
       exports.free(at);

@@ -123,7 +123,8 @@ export class ServerScripts implements Scripts {
   private async serve(group: number, waiting: Waiting[]): Promise<void> {
     this.busy.add(group);
     while (waiting.length > 0) {
-      let [n, size] = [0, 0];
+      let n = 0;
+      let size = 0;
       for (const one of waiting) {
         size += one.size;
         if (n === MAX_BATCH || (n > 0 && size > MAX_SIZE)) break;

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { replaceBackup } from '../../../../../src/node/server/disk/backup-file.ts';
 
-let [folder, path] = ['', ''];
+let folder = '';
+let path = '';
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'lockstep-backup-'));

@@ -45,7 +45,8 @@ it.for([
 ] as const)(
   'a second container cannot lock a data folder until the first dies (%i-character folder name, locked with %s)',
   async ([length, token], ctx) => {
-    const [folder, prefix] = [newFolder('x'.repeat(length)), realContainer(ctx)];
+    const folder = newFolder('x'.repeat(length));
+    const prefix = realContainer(ctx);
     const holder = await run((token === 'a socket' ? WITHOUT_FLOCK : '') + locking(folder), prefix);
     expect([holder.said, (await run(locking(folder), prefix)).said]).toEqual(['held', expect.stringContaining(IN_USE)]);
     await holder.kill();
@@ -63,7 +64,8 @@ it('on a system without flock, a paused process keeps its data folder locked, ev
 });
 
 it('copying a locked data folder does not leave the copy locked, provided that the flock program is installed', async (ctx) => {
-  const [folder, copy] = [newFolder(), newFolder()];
+  const folder = newFolder();
+  const copy = newFolder();
   await run(locking(folder), realContainer(ctx));
   cpSync(folder, copy, { recursive: true });
   expect((await run(WITHOUT_FLOCK + locking(copy))).said).toContain('needs the program flock');

@@ -23,7 +23,8 @@ it('a new server refuses a data folder that has a leftover write-ahead log file 
 
 it('the check for unexpected files in a data folder ignores files that the process’s stdout or stderr is redirected to', () => {
   const folder = folderWith({ 'notes.txt': '', 'n1.log': 'earlier' });
-  const [out, err] = [openSync(join(folder.path, 'ready.json'), 'w'), openSync(join(folder.path, 'messages'), 'w')];
+  const out = openSync(join(folder.path, 'ready.json'), 'w');
+  const err = openSync(join(folder.path, 'messages'), 'w');
   const module = JSON.stringify(new URL('../../../../../src/node/server/disk/foreign-files.ts', import.meta.url));
   const program = `import(${module}).then((m) => console.log(m.foreignFiles(process.argv[1]).join()))`;
   spawnSync(process.execPath, ['--import', 'tsx', '-e', program, folder.path], { stdio: ['ignore', out, err] });

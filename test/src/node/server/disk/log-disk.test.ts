@@ -169,7 +169,8 @@ describe('the disk of a server', () => {
       fc.asyncProperty(damage, fc.constantFrom(...names), fc.constantFrom(...names), place, async (how, name, other, where) => {
         const copy = mkdtempSync(join(scratch, 'r'));
         cpSync(folder, copy, { recursive: true });
-        const [bytes, at] = [readFileSync(join(folder, name)), Math.floor(where * statSync(join(folder, name)).size)];
+        const bytes = readFileSync(join(folder, name));
+        const at = Math.floor(where * statSync(join(folder, name)).size);
         if (how === 'old' && !readdirSync(older).includes(name)) return;
         if (how === 'flipped') bytes[at] = (bytes[at] ?? 0) ^ 16;
         if (how === 'zeroed') bytes.fill(0, at - (at % BLOCK), Math.min(at + 3 * BLOCK, bytes.length));
@@ -245,19 +246,17 @@ describe('the disk of a server', () => {
       return Buffer.concat([...bytes, Buffer.alloc(SIZE - bytes.length * BLOCK)]);
     };
     // The files of a server that was killed before it compacted its first log file.
-    const [first, second] = [
-      file('log-1', [
-        ['begin', []],
-        ['changes', [put(1)]],
-        ['changes', [put(2)]],
-        ['end', []],
-      ]),
-      file('log-2', [
-        ['begin', []],
-        ['changes', [put(3)]],
-        ['changes', [put(4)]],
-      ]),
-    ];
+    const first = file('log-1', [
+      ['begin', []],
+      ['changes', [put(1)]],
+      ['changes', [put(2)]],
+      ['end', []],
+    ]);
+    const second = file('log-2', [
+      ['begin', []],
+      ['changes', [put(3)]],
+      ['changes', [put(4)]],
+    ]);
     /** Zeroes one block, then returns the number of values read, or the error. */
     const without = async (name: string, block: number): Promise<number | string> => {
       const folder = mkdtempSync(join(scratch, 'l'));

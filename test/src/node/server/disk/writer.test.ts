@@ -32,7 +32,8 @@ function write(writer: Writer, file: number, bytes: Buffer, at = 0): Promise<Wri
 
 /** A writer whose clock advances by the current `disk.takes` milliseconds in each write. */
 function onDisk(disk: { takes: number }): Writer {
-  let [time, calls] = [0, 0];
+  let time = 0;
+  let calls = 0;
   // The writer reads the clock before and after each write.
   return new Writer(() => {
     calls += 1;

@@ -31,7 +31,8 @@ it.each([
   'peers send no protocol messages to a server started on another cluster’s data folder ($host, $protocol, id stored: $hasId)',
   async ({ protocol, host, hasId }) => {
     scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
-    const [names, ports] = [[...'xyz'], await new Ports().any(3)];
+    const names = [...'xyz'];
+    const ports = await new Ports().any(3);
     const peers = Object.fromEntries(names.map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
     const warned = new Set<string>();
     const start = async (cluster: string, self: string): Promise<Running> => {

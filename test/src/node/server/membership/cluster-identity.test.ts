@@ -18,7 +18,9 @@ it.each([
   ['a server of another cluster is refused even if it knows this server’s folder', 'a1 b1 / X', 'c2 b2 a1', false],
   ['a server with a different cluster id and no member in common is refused', 'a1 b1 / X', 'd2 e2 / Y', false],
 ])('two servers connect only if their stored ids show that they belong to the same cluster (case: %s)', (_, one, other, expected) => {
-  const [a, b, first] = [roster(one), roster(other), [...'abc']];
+  const a = roster(one);
+  const b = roster(other);
+  const first = [...'abc'];
   expect([isSameCluster(a, b, first), isSameCluster(b, a, first)]).toEqual([expected, expected]);
 });
 

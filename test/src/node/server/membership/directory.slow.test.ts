@@ -53,7 +53,8 @@ function settle(servers: readonly Server[]): void {
 
 /** Takes one of an operator's steps, and describes it. */
 function operate(random: Random, servers: [Server, ...Server[]]): string {
-  const [caller, target] = [random.pick(servers), random.pick(servers)];
+  const caller = random.pick(servers);
+  const target = random.pick(servers);
   const { name } = target;
   const address = `${name}:${1 + random.below(3)}`;
   const step = random.pick(['changeAddress', 'add again', 'edit', 'edit', 'update', 'omit', 'restart', 'join'] as const);
@@ -86,7 +87,8 @@ function operate(random: Random, servers: [Server, ...Server[]]): string {
 it('after any sequence of moves, edits, restarts and additions, every member dials every other at its address', () => {
   const random = randomOf(SEED, 'addresses');
   for (let run = 0; run < 100; run++) {
-    const [servers, steps]: [[Server, ...Server[]], string[]] = [[...found()], []];
+    const servers: [Server, ...Server[]] = [...found()];
+    const steps: string[] = [];
     while (steps.length < 15) {
       steps.push(operate(random, servers));
       // Sometimes a member misses the step at first.

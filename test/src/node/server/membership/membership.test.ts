@@ -9,7 +9,8 @@ it.each(PROTOCOLS)('a learner on a slow link is promoted to voter while clients 
   for (const name of servers) cluster.delays.set(`${name} n4`, 15).set(`n4 ${name}`, 15);
   cluster.run(2000);
   const leader = cluster.servers.get(cluster.leader() ?? '') as LockstepServer<Counters, Add, number>;
-  let [written, state] = [0, ''];
+  let written = 0;
+  let state = '';
   const write = (): void =>
     leader.submit({ key: 'a', n: 1 }, () => {
       written += 1;

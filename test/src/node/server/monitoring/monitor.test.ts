@@ -31,7 +31,8 @@ class Monitored extends Operated {
   }
 
   watch(name: string): void {
-    const [server, log] = [this.server(name), [] as ServerEvent[]];
+    const server = this.server(name);
+    const log = [] as ServerEvent[];
     const monitor = new Monitor({
       status: () => ({ ...server.status(), groups: server.status().groups.map((group) => ({ ...group, ...this.extra })) }),
       control: server.control,
@@ -57,7 +58,8 @@ class Monitored extends Operated {
 describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
   it('after a leadership transfer, every server logs one event that names the new leader and the cause "handover"', async () => {
     const m = new Monitored(protocol);
-    const [old, [next = '', third = '']] = [m.leader, m.followers];
+    const old = m.leader;
+    const [next = '', third = ''] = m.followers;
     for (const name of NAMES) expect(await m.log(name, /leader/)).toMatchObject([{ leader: old, cause: 'timeout' }]);
     m.server(old).change(0, { type: 'TransferLeadership', j: next }, () => {});
     const lines = await m.log(next, /leader/);
@@ -68,7 +70,8 @@ describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
 
   it('after a partition, the old leader logs a lost quorum and a follower logs an election timeout', async () => {
     const m = new Monitored(protocol);
-    const [old, [other = '']] = [m.leader, m.followers];
+    const old = m.leader;
+    const [other = ''] = m.followers;
     for (const name of NAMES) await m.log(name, /./, 200);
     m.cluster.cut.add(old);
     expect(await m.log(old, /leader/, 3000)).toMatchObject([{ event: 'no-leader', cause: 'lost-quorum' }]);
@@ -89,7 +92,8 @@ describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
 
 it('the leader logs when a member falls behind and when it catches up', async () => {
   const m = new Monitored('raft');
-  const [leader, [member = '']] = [m.leader, m.followers];
+  const leader = m.leader;
+  const [member = ''] = m.followers;
   m.cluster.cut.add(member);
   expect(await m.log(leader, /behind/, 11_000)).toEqual([]);
   ask(m.cluster, leader, { key: 'a', n: 1 });

@@ -21,10 +21,8 @@ it('a server restored from a backup may vote for the peer with the newest log, e
 });
 
 it('a server restored from a backup may vote for an up-to-date server that is being removed from the cluster', () => {
-  const [all, rest] = [
-    ['a', 'b', 'c'],
-    ['a', 'c'],
-  ];
+  const all = ['a', 'b', 'c'];
+  const rest = ['a', 'c'];
   const old = (server: string, index: number): Answer => ({ ...standing(server, 1, index, [rest, all], true), electorates: [all] });
   expect(limitsOf(old('a', 4), standing('b', 1, 9, [rest, all]), old('c', 5))).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
@@ -88,7 +86,8 @@ it('a recovering server that becomes the only voter through a snapshot ignores a
 });
 
 it('a recovering server names the learner that blocks elections by being alone in knowing of its promotion', () => {
-  const [old, joint] = [[[...'ab']], [[...'abc'], [...'ab']]];
+  const old = [[...'ab']];
+  const joint = [[...'abc'], [...'ab']];
   const promoting = (server: string): Answer => ({ ...standing(server, 1, 9, joint), electorates: old });
   const survey = { self: 'a', own: standing('a', 1, 4, old, true), commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined };
   expect(recoveryOf({ ...survey, answers: [standing('b', 1, 8, old), promoting('c')] })).toMatchObject({ blockedBy: 'c' });

@@ -80,7 +80,9 @@ it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])(
 );
 
 // The CRC-32 check value, and the start of what `printf 123456789 | sha256sum` prints.
-const [DIGITS, HASH, CRC] = [Buffer.from('123456789'), '0-15e2b0d3c33891ebb0f1ef609ec41942', '-cbf43926'];
+const DIGITS = Buffer.from('123456789');
+const HASH = '0-15e2b0d3c33891ebb0f1ef609ec41942';
+const CRC = '-cbf43926';
 
 function chunksWith(file: Uint8Array) {
   const store = { names: () => [], read: (_, done) => done(file), write: (_, __, done) => done(undefined) } as Partial<ChunkStore>;

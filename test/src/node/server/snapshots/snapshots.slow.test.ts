@@ -34,7 +34,8 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
   };
   let starts = 0;
   const watched = (self: string, world: World): World => {
-    const [store, own] = [hooks.store(self, world.chunks as ChunkStore), files.get(self)];
+    const store = hooks.store(self, world.chunks as ChunkStore);
+    const own = files.get(self);
     return {
       ...world,
       send: (to, all) => {

@@ -109,7 +109,8 @@ function run(random: Random, voters: readonly number[]): readonly Line[] {
   const lines: Line[] = [{ action: 'NewCluster' }];
   for (let step = 0; step < 60; step++) {
     const running = members.filter(({ stopped }) => stopped === 'no');
-    const [a, b] = [running[random.below(running.length)], running[random.below(running.length)]];
+    const a = running[random.below(running.length)];
+    const b = running[random.below(running.length)];
     if (a === undefined || b === undefined) break;
     if (random.chance(a.digest === 0 ? 0.3 : 0.02)) lines.push(a.apply(random.pick([1, 1, 2, 2, 3])));
     else lines.push(a === b ? a.wait() : a.hear(b));

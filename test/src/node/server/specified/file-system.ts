@@ -119,7 +119,8 @@ class FileSystem {
   }
 
   private open(path: string, flags: string | number): number {
-    const [{ names, inodes }, name] = [this.image, basename(path)];
+    const { names, inodes } = this.image;
+    const name = basename(path);
     if (flags === 'w')
       this.change({
         names: { ...names, cache: { ...names.cache, [name]: inodes.length } },

@@ -129,10 +129,13 @@ class Host {
 }
 
 function meeting(random: Random, founders: readonly string[]): readonly Line[] {
-  const [first, second, isOpen] = [random.pick(NAMES), random.pick(NAMES), random.chance(0.5)];
+  const first = random.pick(NAMES);
+  const second = random.pick(NAMES);
+  const isOpen = random.chance(0.5);
   if (first === second) return meeting(random, founders);
   const key = random.below(2);
-  const [a, b] = [new Host(random, first, isOpen, key, founders), new Host(random, second, isOpen, key, founders)];
+  const a = new Host(random, first, isOpen, key, founders);
+  const b = new Host(random, second, isOpen, key, founders);
   const loads = [a, b].map((host) => ({ action: 'Load', f: host.f, ...host.stored() }));
   return [...loads, a.lead(3, NAMES.slice(random.below(3))), b.receive(a), a.receive(b)];
 }

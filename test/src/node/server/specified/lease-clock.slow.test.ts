@@ -38,7 +38,8 @@ class Host {
 
   start(): Loop<number> {
     const { settings } = this;
-    const [config, records] = [configFor(raft, settings), [...this.disk.values()]];
+    const config = configFor(raft, settings);
+    const records = [...this.disk.values()];
     this.replica = openReplica({ ...settings, runnable: raft, group: 0, acceptsUnlisted: false, config, records, tracer: undefined });
     return new Loop(this.replica, settings, { now: () => this.clock / 100, random: () => 0 });
   }
@@ -60,7 +61,8 @@ class Host {
 
 /** A leader that has committed an entry and has no lease yet, and its follower. */
 function elected(constants: Constants): readonly [Host, Host] {
-  const [leader, follower] = [new Host('n1', constants), new Host('n2', constants)];
+  const leader = new Host('n1', constants);
+  const follower = new Host('n2', constants);
   for (let n = 0; n < 20 && leader.loop.view.commit === 0; n++) {
     if (leader.loop.view.role !== 'leader' && leader.inbox.length === 0) {
       for (const host of [leader, follower]) host.clock += 100 * constants.Election;
@@ -82,7 +84,8 @@ function run(constants: Constants): readonly Line[] {
   const pass = (): Line => {
     const milliseconds = random.chance(0.7) ? 1 : 1 + random.below(Election);
     const rate = (): number => random.pick([100 - Drift, 100, 100 + Drift]);
-    const [a, b] = [milliseconds * rate(), milliseconds * rate()];
+    const a = milliseconds * rate();
+    const b = milliseconds * rate();
     leader.clock += a;
     follower.clock += b;
     return { action: 'Pass', a, b };

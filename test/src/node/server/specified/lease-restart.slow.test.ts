@@ -54,7 +54,8 @@ class Voter {
   private open(): Loop<never> {
     const own = this.length === 0 ? { election: 1 } : { election: this.length, leaseReads: true };
     const settings: Settings = asGiven({ self: 'n1', members: NAMES, servers: NAMES, heartbeat: 1, ...own });
-    const [config, records] = [configFor(raft, settings), [...this.disk.values()]];
+    const config = configFor(raft, settings);
+    const records = [...this.disk.values()];
     const replica = openReplica({ ...settings, runnable: raft, group: 0, acceptsUnlisted: false, config, records, tracer: undefined });
     return new Loop(replica, settings, { now: () => this.now, random: () => 0 });
   }

@@ -67,7 +67,8 @@ function parsed(files: Files): readonly (readonly [string, Parsed])[] {
 }
 
 export function viewOf(image: Image): { readonly cache: object; readonly disk: object; readonly torn: boolean } {
-  const [cache, disk] = [parsed(filesOf(image, 'cache')), parsed(filesOf(image, 'disk'))];
+  const cache = parsed(filesOf(image, 'cache'));
+  const disk = parsed(filesOf(image, 'disk'));
   const listing = (files: typeof cache): object => files.map(([name, { records }]) => [name, records]);
   return { cache: listing(cache), disk: listing(disk), torn: cache.some(([, { isTorn }]) => isTorn) };
 }

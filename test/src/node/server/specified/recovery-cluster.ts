@@ -113,7 +113,8 @@ export class RecoveryCluster {
 
   step(): void {
     const { random, members } = this;
-    const [a, b] = [random.pick(members), random.pick(members)];
+    const a = random.pick(members);
+    const b = random.pick(members);
     if (a === b) this.advance(a);
     else if (random.chance(0.8)) this.meet(a, b);
     else this.start(a, random.chance(0.6) && b.hears(a) ? b : undefined);

@@ -46,7 +46,8 @@ function decision(random: Random): Line {
     ...(random.chance(0.4) && { last: random.below(3) }),
   });
   const others = some(0.8).filter((name) => name !== self);
-  const [own, answers] = [answer(self), (random.chance(0.5) ? others : others.toReversed()).map(answer)];
+  const own = answer(self);
+  const answers = (random.chance(0.5) ? others : others.toReversed()).map(answer);
   const acceptQuorum = random.pick([undefined, undefined, 1, 2]);
   const rest = { commit: random.below(3), floor: random.below(3), witness: random.pick(FIVE), gone: some(0.2) };
   const { limits, hasCaughtUp } = recoveryOf({ self, own, answers, acceptQuorum, ...rest });
@@ -67,7 +68,8 @@ function admissions(limits: Limits): Line {
   const config = () => raft.config(NAMES, (machine) => machine, NAMES);
   const parts = { self: 'n1', group: 0, servers: NAMES, acceptsUnlisted: false, records: [], tracer: undefined };
   const replica = openReplica({ ...parts, runnable: raft, config });
-  const [view, nothing] = [{ ...replica.view(), term: 2 }, replica.handle({ type: 'Receive', m: undefined })];
+  const view = { ...replica.view(), term: 2 };
+  const nothing = replica.handle({ type: 'Receive', m: undefined });
   const handled = new Set<unknown>();
   replica.view = () => view;
   replica.terms = (m) => m as Terms;

@@ -8,7 +8,8 @@ import { encodeBatch, encodeEntry } from '../../../../../src/node/server/state/b
 import { Replicated } from '../../../../../src/node/server/state/state-machine.ts';
 import { runAll } from '../../../../../src/node/server/world/steps.ts';
 
-const [GAP, REGISTER] = [-1, 0];
+const GAP = -1;
+const REGISTER = 0;
 
 type Action = { readonly type: 'Commit' } | { readonly type: 'Receive'; readonly entry: number };
 type Constants = { readonly MaxLength: number; readonly MayHaveGaps: boolean };

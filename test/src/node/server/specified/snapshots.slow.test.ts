@@ -97,7 +97,8 @@ class Host {
 }
 
 function run(protocol: ProtocolName): { readonly logs: readonly (readonly Line[])[]; readonly failed: readonly Error[] } {
-  const [contents, random] = [new Contents(), randomOf(SEED, protocol)];
+  const contents = new Contents();
+  const random = randomOf(SEED, protocol);
   const hosts = new Map(NAMES.map((name) => [name, new Host(contents, random)]));
   const cluster = new TestCluster(NAMES, (self, world) => hosts.get(self)?.start(protocol, self, world) ?? expect.fail(self));
   const work = (commands: number): void => {

@@ -209,11 +209,10 @@ export class UpgradeCluster {
   }
 
   private log(host: Host, step: Line, changes: Partial<Seen> = {}): void {
-    const [line, seen] = [
-      { ...step, i: host.name },
-      { ...host.seen, ...changes },
-    ];
-    const [text, isChanged] = [JSON.stringify(line), JSON.stringify(seen) !== JSON.stringify(host.seen)];
+    const line = { ...step, i: host.name };
+    const seen = { ...host.seen, ...changes };
+    const text = JSON.stringify(line);
+    const isChanged = JSON.stringify(seen) !== JSON.stringify(host.seen);
     host.seen = seen;
     if (isChanged) this.recent.clear();
     if (this.recent.has(text)) return;

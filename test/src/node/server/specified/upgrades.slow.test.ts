@@ -98,7 +98,8 @@ function moveEarly(protocol: ProtocolName): UpgradeCluster {
 
 it('beside old members, a server that refuses changes, moves a long snapshot to chunks and loads a whole one takes only specified steps', () => {
   const runs = PROTOCOLS.map(moveEarly);
-  const [steps, whole] = [runs.map(({ lines }) => lines), runs.map(({ snapshots }) => [FIRST, ...snapshots.lives.flat()])];
+  const steps = runs.map(({ lines }) => lines);
+  const whole = runs.map(({ snapshots }) => [FIRST, ...snapshots.lives.flat()]);
   expectValid('spec/storage/TraceUpgrades.tla', { Releases: [1, 3] }, steps);
   expectValid('spec/storage/TraceWholeSnapshots.tla', {}, whole);
   expect(runs.flatMap(({ cluster }) => cluster.failed)).toEqual([]);

@@ -55,7 +55,8 @@ describe('a batch', () => {
 function withTexts() {
   const m = new Replicated(counters, TIMEOUT);
   const texts = new SnapshotTexts(counters);
-  const [apply, install] = [m.apply.bind(m), m.install.bind(m)];
+  const apply = m.apply.bind(m);
+  const install = m.install.bind(m);
   return Object.assign(m, {
     apply(value: string | undefined) {
       if (value !== undefined) texts.add(value, value !== '[]');

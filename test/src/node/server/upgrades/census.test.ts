@@ -113,7 +113,8 @@ it.each([
   const view: View = { role: 'leader', leader: 'n1', term: 1, commit: 1, first: 1, last: 1, voters: NAMES, learners: [] };
   const reads: (() => void)[] = [];
   const group = { loop: { view }, replica: { whyUnsettled: () => unsettled }, survey: (tell: () => void) => reads.push(tell) };
-  const [announcedBy, now] = [vi.fn(() => 2), vi.fn(() => 0)];
+  const announcedBy = vi.fn(() => 2);
+  const now = vi.fn(() => 0);
   const census = new Census({ settings: { ...SETTINGS, self: 'n1' }, world: { now }, groups: () => [group], announcedBy, send: () => {} });
   census.ask(NAMES);
   expect(census.confirmed).toBe(0);

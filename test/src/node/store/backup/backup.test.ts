@@ -100,7 +100,8 @@ it('writing a backup yields control regularly, even while it skips many expired 
   let store = Store.EMPTY.set('live', '1');
   for (let n = 0; n < 10_000; n++) store = store.set(`k${n}`, '', 5);
   const pieces = [...backupOf({ ...HEAD, keys: 1 }, rowsOf([store.at(5)]))];
-  const [head, end] = [1, 1];
+  const head = 1;
+  const end = 1;
   expect(pieces.length - head - end).toBeGreaterThanOrEqual(2);
   expect(await rowsIn(Buffer.concat(pieces))).toEqual([{ key: 'live', value: '1' }]);
 });

@@ -182,7 +182,8 @@ describe('backups over HTTP', () => {
 
   it('serving a 10 MB backup over HTTP does not block the event loop', async () => {
     for (let n = 0; n < 1000; n++) server.store = server.store.set(`key${n}`, 'v'.repeat(10_000));
-    let [turns, isOver] = [0, false];
+    let turns = 0;
+    let isOver = false;
     const count = (): void => {
       turns += 1;
       if (!isOver) setImmediate(count);

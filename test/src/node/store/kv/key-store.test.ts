@@ -51,7 +51,8 @@ class Model {
 
   execute(o: StoreKeyOp): unknown {
     const before = this.map.get(o.key);
-    const [was, text] = [before?.due ?? NEVER, { type: 'value', value: before?.value ?? null }];
+    const was = before?.due ?? NEVER;
+    const text = { type: 'value', value: before?.value ?? null };
     const done = (changed: boolean): unknown => ({ type: 'done', changed });
     const end = (d: Due | null): number => (d === null ? NEVER : 'at' in d ? d.at : this.now + d.after);
     switch (o.type) {
@@ -153,9 +154,11 @@ describe('the store of a node', () => {
   it('the store gives the same responses to random operations as the store of version 0.1.0', () => {
     fc.assert(
       fc.property(fc.array(knownOp), (ops) => {
-        let [store, known] = [machine.init, keyValue.machine.init];
+        let store = machine.init;
+        let known = keyValue.machine.init;
         for (const o of ops) {
-          const [one, other] = [machine.execute(store, o, 1000), keyValue.machine.execute(known, o)];
+          const one = machine.execute(store, o, 1000);
+          const other = keyValue.machine.execute(known, o);
           expect(one.response).toEqual(other.response);
           [store, known] = [one.value, other.value];
         }

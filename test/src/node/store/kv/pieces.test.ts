@@ -18,7 +18,8 @@ describe('loading a store', () => {
       let expected = machine.init;
       const pieces = Array.from({ length: 3000 }, (_, n) => {
         const key = COLLIDING.flat()[below(80)] ?? `k${below(2000)}`;
-        const [value, due] = [String(n).padEnd(below(600)), below(2) === 0 ? NEVER : 1 + below(50)];
+        const value = String(n).padEnd(below(600));
+        const due = below(2) === 0 ? NEVER : 1 + below(50);
         expected = expected.set(key, value, due);
         return due === NEVER ? [key, value] : { due: [key, value, due] };
       });
@@ -72,7 +73,8 @@ describe('pages in a snapshot', () => {
         let store = before;
         for (let n = 0; n < count; n++) {
           const key = COLLIDING.flat()[pick(200)] ?? `${pick(3000)}`.padEnd([0, 57, 220][pick(3)] ?? 0, '\xff');
-          const [value, due] = [`"\\\n\0\xe9\ud800${n}`.repeat(pick(20)), pick(3) === 0 ? 1 + pick(50) : NEVER];
+          const value = `"\\\n\0\xe9\ud800${n}`.repeat(pick(20));
+          const due = pick(3) === 0 ? 1 + pick(50) : NEVER;
           const other = pick(2) === 0 ? value.padEnd(600) : ({ type: 'set', members: withEntry(undefined, value, '') } as const);
           store = pick(8) === 0 ? store.delete(key) : store.set(key, pick(200) < others ? other : value, due);
         }

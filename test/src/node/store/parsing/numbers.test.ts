@@ -11,7 +11,9 @@ function hexadecimal(n: number): string {
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, n);
   const all = bits.getBigUint64(0);
-  const [sign, exponent, rest] = [all >> 63n === 1n ? '-' : '', Number((all >> 52n) & 0x7ffn), BigInt.asUintN(52, all)];
+  const sign = all >> 63n === 1n ? '-' : '';
+  const exponent = Number((all >> 52n) & 0x7ffn);
+  const rest = BigInt.asUintN(52, all);
   return `${sign}0x${exponent === 0 ? 0 : 1}.${rest.toString(16).padStart(13, '0')}p${Math.max(exponent, 1) - 1023}`;
 }
 

@@ -42,7 +42,8 @@ async function say(client: RawClient, line: string): Promise<string> {
 
 /** @param untilBlocked is called when the first client has sent its command */
 async function play(port: number, [before, blocked, then]: Scenario, untilBlocked: (other: RawClient) => Promise<void>): Promise<string> {
-  const [one, other] = [await RawClient.to(port), await RawClient.to(port)];
+  const one = await RawClient.to(port);
+  const other = await RawClient.to(port);
   for (const line of `flushall; ${before}`.split('; ')) await say(other, line);
   const answer = say(one, blocked);
   await untilBlocked(other);

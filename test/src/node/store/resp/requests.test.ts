@@ -79,7 +79,8 @@ describe('the requests of a connection', () => {
   });
 
   it('an oversized request is refused without being buffered, and the next request is parsed', () => {
-    const [most, many] = [['x'.repeat(150), 'y'.repeat(150)], Array.from({ length: 11 }, () => '')];
+    const most = ['x'.repeat(150), 'y'.repeat(150)];
+    const many = Array.from({ length: 11 }, () => '');
     const text = [most, [...most, '\n', '*1'], ['\r\n'.repeat(151)], many, many.slice(1)].map(encoded).join('');
     const long = { refusal: 'the request is too long: at most 300 bytes' };
     const requests = [most, long, long, { refusal: 'a request of 11 words is too long: at most 10' }, many.slice(1)];

@@ -9,7 +9,8 @@ interface Reply {
 function replyAt(said: string, at: number): readonly [reply: Reply, end: number] {
   const head = said.indexOf('\r\n', at) + 2;
   if (head < 2) return [{ text: said.slice(at), parts: [] }, said.length];
-  const [kind, count] = [said.charAt(at), Number(said.slice(at + 1, head - 2))];
+  const kind = said.charAt(at);
+  const count = Number(said.slice(at + 1, head - 2));
   if ('$='.includes(kind) && count >= 0) return [{ text: said.slice(at, head + count + 2), parts: [] }, head + count + 2];
   const length = '*~%'.includes(kind) ? Math.max(0, kind === '%' ? 2 * count : count) : 0;
   const parts: Reply[] = [];
@@ -59,7 +60,8 @@ const SCANS: Readonly<Record<string, number>> = { SCAN: 1, HSCAN: 2, SSCAN: 1, Z
 /** Normalises the reply to the command `line`. */
 function ordered(reply: Reply, line: string): Reply {
   const name = line.split(' ', 1)[0]?.toUpperCase() ?? '';
-  const [all, scan] = [ALL[name], SCANS[name]];
+  const all = ALL[name];
+  const scan = SCANS[name];
   if (all !== undefined) return sorted(reply, all);
   if (scan === undefined) return reply;
   return { text: reply.text, parts: reply.parts.map((part, n) => (n === 1 ? sorted(part, scan) : part)) };

@@ -39,7 +39,8 @@ afterAll(async () => {
 
 describe('a client that waits for an item', () => {
   it('BLPOP returns when an item is pushed, and the client’s later commands run after it', async () => {
-    const [one, other] = [await connect(), await connect()];
+    const one = await connect();
+    const other = await connect();
     one.send(command('blpop', 'a', 'b', '0') + command('echo', 'later'));
     await asked(1);
     expect(await say(other, 'rpush c x', ':1')).toBe(':1');
@@ -65,7 +66,8 @@ describe('a client that waits for an item', () => {
   });
 
   it('a blocked client that disconnects consumes no item', async () => {
-    const [one, other] = [await connect(), await connect()];
+    const one = await connect();
+    const other = await connect();
     one.send(command('blpop', 'a', '0'));
     await asked(1);
     one.close();
@@ -83,7 +85,9 @@ describe('a client that waits for an item', () => {
   });
 
   it('every client blocked in XREAD receives a new stream entry', async () => {
-    const [one, two, other] = [await connect(), await connect(), await connect()];
+    const one = await connect();
+    const two = await connect();
+    const other = await connect();
     await say(other, 'xadd x 1-1 a 1', '1-1');
     for (const client of [one, two]) client.send(command('xread', 'block', '0', 'streams', 'x', 'none', '$', '$'));
     await asked(3);

@@ -89,7 +89,9 @@ class Run {
 
   private async command(): Promise<void> {
     const { quick, random } = this;
-    const [k, v, life] = [random.pick(KEYS), 1 + random.below(2), 1 + random.below(2)];
+    const k = random.pick(KEYS);
+    const v = 1 + random.below(2);
+    const life = 1 + random.below(2);
     const action = random.pick(['Set', 'Set', 'Set', 'Expire', 'Read', 'Read']);
     if (action !== 'Read') {
       await quick.ask(action === 'Set' ? ['set', k, `${v}`, 'px', `${life}`] : ['pexpire', k, `${life}`]);
@@ -121,7 +123,8 @@ it('with skewed clocks and changing leaders, servers of every protocol expire ke
 
 it("KEYS lists a key that would have expired only by the previous leader's clock", async () => {
   const cluster = new SkewedCluster('raft');
-  const [quick, slow] = [new SteppedClient(cluster), new SteppedClient(cluster)];
+  const quick = new SteppedClient(cluster);
+  const slow = new SteppedClient(cluster);
   await quick.ask(['set', 'a', '1']);
   cluster.elect('n1');
   cluster.setClock('n1', 1);

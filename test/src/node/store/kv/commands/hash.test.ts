@@ -47,7 +47,8 @@ describe('a hash', () => {
   it('a hash behaves like a Map, and its key is deleted when it becomes empty', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 60, size: 'max' }), (all) => {
-        const [told, map] = [new Told(), new Map<string, string>()];
+        const told = new Told();
+        const map = new Map<string, string>();
         for (const [words, model] of all) {
           expect(told.say(...words)).toEqual(model(map));
           expect(told.store.has('h')).toBe(map.size > 0);

@@ -31,14 +31,16 @@ describe('a scan', () => {
     const rounds = fc.array(fc.array(change, { maxLength: 20 }), { minLength: 1, maxLength: 30 });
     fc.assert(
       fc.property(fc.array(change, { maxLength: 100 }), rounds, fc.integer({ min: 1, max: 12 }), (before, changes, count) => {
-        let [store, time]: [Store, number] = [machine.init, 0];
+        let store: Store = machine.init;
+        let time: number = 0;
         const apply = (ops: readonly StoreKeyOp[]): void => {
           for (const op of ops) store = machine.execute(store, op, time++).value;
         };
         const there = (): Set<string> => new Set(scan(store, 0, 1000, time).keys);
         apply(before);
         let always = there();
-        const [ever, found] = [new Set(always), new Set<string>()];
+        const ever = new Set(always);
+        const found = new Set<string>();
         for (let [next, n]: [number | null, number] = [0, 0]; next !== null; n++) {
           const part = scan(store, next, count, time);
           for (const key of part.keys) found.add(key);

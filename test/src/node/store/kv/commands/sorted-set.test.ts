@@ -67,7 +67,8 @@ function ask(store: Store, [name, ...args]: Words): unknown {
 }
 
 function run(all: readonly Step[]): readonly [store: Store, scores: Scores] {
-  let [store, scores]: [Store, Scores] = [machine.init, new Map()];
+  let store: Store = machine.init;
+  let scores: Scores = new Map();
   for (const { words, leave } of all) {
     const [name, ...args] = words;
     store = machine.execute(store, { type: 'call', key: 'z', words: [name, 'z', ...args] }).value;

@@ -86,7 +86,8 @@ describe('streams', () => {
   it('random stream commands such as XADD and XCLAIM give the same replies as a simple array-based implementation', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-        const [told, model] = [new Told(), new Model()];
+        const told = new Told();
+        const model = new Model();
         told.say('xgroup', 'create', 'x', 'g', 0, 'mkstream');
         for (const [what, n, owner] of steps) {
           if (what === 'add') {

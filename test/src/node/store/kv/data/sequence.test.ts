@@ -36,14 +36,16 @@ const steps = fc.oneof(
   fc.tuple(place, place).map(
     ([n, m]): Step =>
       (s, a) => {
-        const [from, to] = [within(n, a.length), within(m, a.length)];
+        const from = within(n, a.length);
+        const to = within(m, a.length);
         return [without(s, from, to), from < to ? a.toSpliced(from, to - from) : a];
       },
   ),
   fc.tuple(place, place).map(
     ([n, m]): Step =>
       (s, a) => {
-        const [from, to] = [within(n, a.length), within(m, a.length)];
+        const from = within(n, a.length);
+        const to = within(m, a.length);
         return [concat(slice(s, from, to), s), [...a.slice(from, to), ...a]];
       },
   ),
